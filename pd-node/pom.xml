@@ -19,6 +19,7 @@
   <modules>
     <module>raft</module>
     <module>kv</module>
+    <module>member</module>
     <module>schedule</module>
     <module>placement</module>
     <module>wire</module>

@@ -13,7 +13,7 @@
 
   <artifactId>pd-server</artifactId>
   <name>pd-server</name>
-  <description>Runtime, transports, adapters and Main.</description>
+  <description>The client port, the APIs of PD and etcd, configuration and Main.</description>
 
   <properties>
     <!-- Everything else has been tested by then, or soon will be: a core has time. -->
@@ -34,6 +34,11 @@
     <dependency>
       <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-kv</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-member</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -144,6 +149,13 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-member</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>

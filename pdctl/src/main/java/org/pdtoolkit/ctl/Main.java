@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.Script;
+import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.command.CommandRunner;
-import org.pdtoolkit.ctl.command.Script;
-import org.pdtoolkit.ctl.command.Session;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.shell.Shell;
 

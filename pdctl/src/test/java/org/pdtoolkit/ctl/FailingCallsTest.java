@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.pdtoolkit.ctl.command.Words;
+import org.pdtoolkit.ctl.cli.Words;
 
 /**
  * Commands that fail: each says so with its exit code and on standard error, with a next step, and

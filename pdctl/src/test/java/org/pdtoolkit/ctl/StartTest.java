@@ -64,7 +64,7 @@ class StartTest {
 
             assertEquals(0, cli.exit());
             assertEquals("{}\n", cli.out());
-            assertTrue(cli.err().contains("org.pdtoolkit.ctl.command.MemberCommand "));
+            assertTrue(cli.err().contains("org.pdtoolkit.ctl.command.member.MemberCommand "));
             for (String unwanted :
                     List.of(
                             "org.jline.",

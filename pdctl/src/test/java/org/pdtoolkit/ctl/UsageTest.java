@@ -16,7 +16,7 @@ class UsageTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/tables/usage.csv", useHeadersInDisplayName = true, delimiter = '|')
     void aWrongLineIsRefusedWithExitTwo(String line, String says, String hints) {
-        String[] words = org.pdtoolkit.ctl.command.Words.split(line);
+        String[] words = org.pdtoolkit.ctl.cli.Words.split(line);
 
         Cli cli = Cli.run(words);
 

@@ -1,7 +1,7 @@
 package org.pdtoolkit.placement;
 
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 
 /**
  * Asks other members what {@link PdDatacentres} answers there.

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 
 /**
  * Timestamps of single datacentres: each has an allocator on one of the members, which answers

@@ -3,7 +3,7 @@ package org.pdtoolkit.placement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 
 /**
  * The members, which of them is PD leader, and how that changes.

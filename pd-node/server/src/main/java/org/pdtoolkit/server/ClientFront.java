@@ -11,19 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.gateway.JsonGateway;
-import org.pdtoolkit.server.gateway.LocalServices;
-import org.pdtoolkit.server.grpc.pd.PdServices;
-import org.pdtoolkit.server.http.AccessRules;
-import org.pdtoolkit.server.http.HttpApi;
-import org.pdtoolkit.server.http.PdApi;
+import org.pdtoolkit.server.etcd.gateway.JsonGateway;
+import org.pdtoolkit.server.etcd.gateway.LocalServices;
 import org.pdtoolkit.server.observe.RpcMetrics;
+import org.pdtoolkit.server.pd.grpc.PdServices;
+import org.pdtoolkit.server.pd.http.PdApi;
 import org.pdtoolkit.server.port.ByteCount;
 import org.pdtoolkit.server.port.ClientPort;
 import org.pdtoolkit.server.port.PortContent;
 import org.pdtoolkit.server.port.PortException;
 import org.pdtoolkit.server.port.PortLimits;
 import org.pdtoolkit.server.port.Traffic;
+import org.pdtoolkit.server.rest.AccessRules;
+import org.pdtoolkit.server.rest.HttpApi;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /** The client port with everything that the parts offer behind it, and one for HTTP if wanted. */

@@ -9,25 +9,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.AuthControl;
-import org.pdtoolkit.server.auth.JwtTokens;
-import org.pdtoolkit.server.auth.PasswordHasher;
-import org.pdtoolkit.server.auth.SimpleTokens;
-import org.pdtoolkit.server.auth.TokenService;
+import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.loop.Timings;
+import org.pdtoolkit.member.peer.PeerTraffic;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.server.config.AuthToken;
 import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.grpc.etcd.EtcdAccess;
-import org.pdtoolkit.server.grpc.etcd.EtcdBackend;
-import org.pdtoolkit.server.grpc.etcd.EtcdServices;
-import org.pdtoolkit.server.http.EtcdPages;
-import org.pdtoolkit.server.http.HealthChecks;
-import org.pdtoolkit.server.http.Pages;
+import org.pdtoolkit.server.etcd.auth.JwtTokens;
+import org.pdtoolkit.server.etcd.auth.PasswordHasher;
+import org.pdtoolkit.server.etcd.auth.SimpleTokens;
+import org.pdtoolkit.server.etcd.auth.TokenService;
+import org.pdtoolkit.server.etcd.grpc.EtcdAccess;
+import org.pdtoolkit.server.etcd.grpc.EtcdBackend;
+import org.pdtoolkit.server.etcd.grpc.EtcdServices;
+import org.pdtoolkit.server.etcd.pages.EtcdPages;
+import org.pdtoolkit.server.observe.HealthChecks;
+import org.pdtoolkit.server.observe.Histogram;
 import org.pdtoolkit.server.observe.MetricRegistry;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.port.PortLimits;
-import org.pdtoolkit.server.runtime.NodeRuntime;
-import org.pdtoolkit.server.runtime.NodeStartException;
-import org.pdtoolkit.server.runtime.RuntimeOptions;
-import org.pdtoolkit.server.transport.PeerTraffic;
+import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.wire.Version;
 
 /** What every node is: an etcd, with its services, pages and figures. */
@@ -74,9 +76,17 @@ final class EtcdPart implements Part {
                 traffic::sentBytes,
                 traffic::receivedBytes,
                 traffic::failures,
-                runtime.roundTrips());
+                histogram(runtime.timings().roundTrips()));
         NodeMetrics.registerDisk(
-                metrics, runtime.diskTimes().logWrites(), runtime.diskTimes().commits());
+                metrics,
+                histogram(runtime.timings().logWrites()),
+                histogram(runtime.timings().commits()));
+    }
+
+    private static Histogram histogram(Timings.Timing timing) {
+        Histogram times = new Histogram();
+        timing.reportTo(times::record);
+        return times;
     }
 
     /** Of a port that serves etcd's clients only. */

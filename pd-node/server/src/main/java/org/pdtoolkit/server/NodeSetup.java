@@ -1,9 +1,9 @@
 package org.pdtoolkit.server;
 
 import java.util.Optional;
+import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.observe.MetricRegistry;
-import org.pdtoolkit.server.runtime.NodeRuntime;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /**

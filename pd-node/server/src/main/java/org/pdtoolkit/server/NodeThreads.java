@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.pdtoolkit.server.port.AdapterTimer;
+import org.pdtoolkit.server.work.AdapterTimer;
 
 /**
  * The threads of the parts. A part whose state grows with the cluster, as that of stores and

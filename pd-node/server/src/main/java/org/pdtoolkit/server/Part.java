@@ -3,8 +3,8 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
-import org.pdtoolkit.server.grpc.pd.PdCalls;
-import org.pdtoolkit.server.http.Pages;
+import org.pdtoolkit.server.pd.grpc.PdCalls;
+import org.pdtoolkit.server.rest.Pages;
 
 /**
  * One subject of the node: its state, and how clients reach it. {@link Parts} lists all.

@@ -12,27 +12,27 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.kv.Consensus;
-import org.pdtoolkit.kv.MemberUrl;
-import org.pdtoolkit.server.bootstrap.ColdStarts;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.group.ReconfigurationRules;
+import org.pdtoolkit.member.peer.PeerTransport;
+import org.pdtoolkit.member.start.CompactionPolicy;
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RuntimeOptions;
+import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.server.config.AutoCompaction;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.config.TlsSettings;
 import org.pdtoolkit.server.observe.MetricRegistry;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 import org.pdtoolkit.server.proxy.ProxyNode;
-import org.pdtoolkit.server.runtime.CompactionPolicy;
-import org.pdtoolkit.server.runtime.NodeOptions;
-import org.pdtoolkit.server.runtime.NodeRuntime;
-import org.pdtoolkit.server.runtime.NodeStartException;
-import org.pdtoolkit.server.runtime.ReconfigurationRules;
-import org.pdtoolkit.server.runtime.RuntimeOptions;
-import org.pdtoolkit.server.runtime.StoreBounds;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.server.start.ColdStarts;
 import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.server.tls.TlsFiles;
-import org.pdtoolkit.server.transport.PeerTransport;
 import org.pdtoolkit.wire.Version;
 
 /**
@@ -59,7 +59,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
      * Opens the data dir and both ports and starts to serve what needs no quorum.
      *
      * @param onFatal told once when the node cannot go on
-     * @throws org.pdtoolkit.server.discovery.ClusterFullException others are the founders; an
+     * @throws org.pdtoolkit.server.start.discovery.ClusterFullException others are the founders; an
      *     unused data dir is as it was
      * @throws NodeStartException saying what else is wrong and what to do
      */
@@ -170,6 +170,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                                 !config.etcdOnly()));
         return new NodeOptions(
                 config.name(),
+                Version.etcdJson(),
                 config.dataDir(),
                 new StorageChoice(config.storage(), config.storageOptions()),
                 addresses(config.peerUrls()),

@@ -3,16 +3,16 @@ package org.pdtoolkit.server;
 import java.util.List;
 import java.util.function.Supplier;
 import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.discovery.Discovery;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.proxy.ProxySettings;
+import org.pdtoolkit.server.start.discovery.Discovery;
 
 /** Starts a node in proxy mode as it is configured. */
 final class ProxyNodes {
     private ProxyNodes() {}
 
     /**
-     * @throws org.pdtoolkit.server.runtime.NodeStartException the members cannot be found
+     * @throws org.pdtoolkit.member.start.NodeStartException the members cannot be found
      * @throws org.pdtoolkit.server.port.PortException the port cannot be opened or the data
      *     directory cannot be used
      */

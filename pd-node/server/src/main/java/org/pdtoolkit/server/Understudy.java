@@ -2,7 +2,7 @@ package org.pdtoolkit.server;
 
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.driver.Rehearsal;
-import org.pdtoolkit.server.resource.ResourceGroups;
+import org.pdtoolkit.server.pd.resource.ResourceGroups;
 
 /**
  * Learns the part of the PD leader soon after the start, so that this member takes over quickly

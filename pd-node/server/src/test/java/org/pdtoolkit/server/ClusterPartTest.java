@@ -23,10 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -68,8 +68,8 @@ class ClusterPartTest {
         List<String> peers = new ArrayList<>();
         List<String> clients = new ArrayList<>();
         for (int i = 1; i <= members; i++) {
-            clients.add("http://127.0.0.1:" + Ports.candidate().getPort());
-            peers.add("pd" + i + "=http://127.0.0.1:" + Ports.candidate().getPort());
+            clients.add("http://127.0.0.1:" + Loopback.candidate().getPort());
+            peers.add("pd" + i + "=http://127.0.0.1:" + Loopback.candidate().getPort());
         }
         for (int i = 1; i <= members; i++) {
             LoadResult loaded =

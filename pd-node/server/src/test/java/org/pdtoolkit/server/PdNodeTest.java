@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.RawHttp;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -45,8 +45,8 @@ class PdNodeTest {
     @TempDir private Path directory;
 
     private NodeConfig config() {
-        String client = url(Ports.candidate());
-        String peer = url(Ports.candidate());
+        String client = url(Loopback.candidate());
+        String peer = url(Loopback.candidate());
         LoadResult loaded =
                 ConfigLoader.load(
                         new String[] {
@@ -68,8 +68,8 @@ class PdNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void httpMayHaveUrlsOfItsOwn(boolean etcdOnly) throws Exception {
-        String client = url(Ports.candidate());
-        String http = url(Ports.candidate());
+        String client = url(Loopback.candidate());
+        String http = url(Loopback.candidate());
         LoadResult loaded =
                 ConfigLoader.load(
                         new String[] {
@@ -77,7 +77,7 @@ class PdNodeTest {
                             "--data-dir=" + directory.resolve("data"),
                             "--client-urls=" + client,
                             "--listen-client-http-urls=" + http,
-                            "--peer-urls=" + url(Ports.candidate()),
+                            "--peer-urls=" + url(Loopback.candidate()),
                             "--etcd-only=" + etcdOnly
                         },
                         Map.of());

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.Words;
 
 /** Words of the user's own for longer lines. A command is never hidden by one. */
 final class Aliases {

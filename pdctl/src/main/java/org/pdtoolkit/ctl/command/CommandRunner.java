@@ -1,12 +1,18 @@
 package org.pdtoolkit.ctl.command;
 
+import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Line;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.cli.Words;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Runs one command line: parse, act, and turn every failure into a message and an exit code. */
-public final class CommandRunner {
-    private CommandRunner() {}
+public final class CommandRunner implements Session.Runner {
 
     /**
      * What the first line of the process asks for.
@@ -23,10 +29,12 @@ public final class CommandRunner {
 
     /** Runs the command line of the process; never throws. */
     public static ExitCode start(Console console, String[] words, Starter starter) {
-        Session session = new Session(console, Settings.BUILT_IN);
+        Session session = new Session(new CommandRunner(), console, Settings.BUILT_IN);
         try {
             ConfigFile config = ConfigFile.read(console);
-            session = new Session(console, GlobalOptions.defaults(console, config));
+            session =
+                    new Session(
+                            new CommandRunner(), console, GlobalOptions.defaults(console, config));
             session.setAliases(config.aliases());
             Line line = parse(Aliases.expanded(words, session.aliases()));
             Start start =
@@ -60,7 +68,8 @@ public final class CommandRunner {
     }
 
     /** Splits one line of a shell or a script and runs it. */
-    static ExitCode run(Session session, String line) {
+    @Override
+    public ExitCode run(Session session, String line) {
         try {
             String[] words = Words.split(line);
             return words.length == 0 ? ExitCode.OK : run(session, words);
@@ -70,7 +79,8 @@ public final class CommandRunner {
     }
 
     /** Runs the words of one line. */
-    static ExitCode run(Session session, String[] words) {
+    @Override
+    public ExitCode run(Session session, String[] words) {
         try {
             Line line = parse(Aliases.expanded(words, session.aliases()));
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {

@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The root and its nouns. A noun is built only when it is asked for. */

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command;
 
+import org.pdtoolkit.ctl.cli.Node;
+
 /** {@code exit}: leaves the shell or script; as a command of its own it does nothing. */
 final class ExitCommand {
     private ExitCommand() {}

@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 

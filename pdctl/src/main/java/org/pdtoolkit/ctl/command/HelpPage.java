@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.Action;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -1,6 +1,8 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;

@@ -1,6 +1,16 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.command.context.ContextCommand;
+import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
+import org.pdtoolkit.ctl.command.live.EventsCommand;
+import org.pdtoolkit.ctl.command.live.TopCommand;
+import org.pdtoolkit.ctl.command.live.WaitCommand;
+import org.pdtoolkit.ctl.command.live.WatchCommand;
+import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
+import org.pdtoolkit.ctl.command.region.KeyCommand;
+import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
 
 /** The first words that only pdctl has. */
 final class OwnNouns {

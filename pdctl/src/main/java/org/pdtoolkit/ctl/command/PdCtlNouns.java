@@ -1,6 +1,28 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.command.cluster.ClusterCommand;
+import org.pdtoolkit.ctl.command.cluster.MaintenanceCommand;
+import org.pdtoolkit.ctl.command.cluster.UnsafeCommand;
+import org.pdtoolkit.ctl.command.config.ConfigCommand;
+import org.pdtoolkit.ctl.command.gc.GcCommand;
+import org.pdtoolkit.ctl.command.gc.GcStateCommand;
+import org.pdtoolkit.ctl.command.keyspace.KeyspaceCommand;
+import org.pdtoolkit.ctl.command.keyspace.MetaGroupCommand;
+import org.pdtoolkit.ctl.command.keyspace.ResourceCommand;
+import org.pdtoolkit.ctl.command.member.HealthCommand;
+import org.pdtoolkit.ctl.command.member.LogCommand;
+import org.pdtoolkit.ctl.command.member.MemberCommand;
+import org.pdtoolkit.ctl.command.member.PingCommand;
+import org.pdtoolkit.ctl.command.member.TsoCommand;
+import org.pdtoolkit.ctl.command.region.HotCommand;
+import org.pdtoolkit.ctl.command.region.RegionCommand;
+import org.pdtoolkit.ctl.command.schedule.OperatorCommand;
+import org.pdtoolkit.ctl.command.schedule.SchedulerCommand;
+import org.pdtoolkit.ctl.command.store.LabelCommand;
+import org.pdtoolkit.ctl.command.store.OldStores;
+import org.pdtoolkit.ctl.command.store.StoreCommand;
 
 /** The first words of pd-ctl. */
 final class PdCtlNouns {

@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Line;
+import org.pdtoolkit.ctl.cli.Node;
 
 /**
  * Sorts the words of the lines that people write most, without a doubt in them. All others go to

@@ -1,6 +1,9 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /** {@code timing}: how long each line takes, for those who type {@code \timing} too. */

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command;
 
+import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.Nearest;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;

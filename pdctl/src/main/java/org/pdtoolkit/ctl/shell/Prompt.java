@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.ctl.cli.Context;
+import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.command.Context;
-import org.pdtoolkit.ctl.command.Settings;
 import org.pdtoolkit.ctl.render.Paint;
 import org.pdtoolkit.ctl.render.SafeText;
 

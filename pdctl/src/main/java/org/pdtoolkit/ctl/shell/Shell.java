@@ -13,15 +13,15 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.impl.DumbTerminal;
 import org.jline.utils.Signals;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Words;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.command.Live;
 import org.pdtoolkit.ctl.command.NamesCommand;
-import org.pdtoolkit.ctl.command.Session;
-import org.pdtoolkit.ctl.command.Words;
 
 /**
  * Reads lines from a person and runs them until Ctrl-D or {@code exit}. Ctrl-C drops the line or

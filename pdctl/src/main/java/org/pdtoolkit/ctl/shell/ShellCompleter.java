@@ -7,8 +7,8 @@ import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
+import org.pdtoolkit.ctl.cli.Live;
 import org.pdtoolkit.ctl.command.Completion;
-import org.pdtoolkit.ctl.command.Live;
 
 /** Offers JLine what the command model and the cluster know. */
 final class ShellCompleter implements Completer {

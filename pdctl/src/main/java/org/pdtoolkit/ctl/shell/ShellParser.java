@@ -4,8 +4,8 @@ import java.util.List;
 import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.impl.DefaultParser;
+import org.pdtoolkit.ctl.cli.Words;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.command.Words;
 
 /** Cuts a line for JLine the way {@link Words} cuts it for commands. */
 final class ShellParser extends DefaultParser {

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.ctl.cli.Line;
+import org.pdtoolkit.ctl.cli.Node;
 
 /** The quick parser understands the usual form of every command, and just as picocli does. */
 class PlainParserTest {

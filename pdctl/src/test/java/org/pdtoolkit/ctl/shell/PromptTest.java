@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.Bodies;
+import org.pdtoolkit.ctl.cli.Context;
+import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.command.Context;
-import org.pdtoolkit.ctl.command.Settings;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Paint;
 

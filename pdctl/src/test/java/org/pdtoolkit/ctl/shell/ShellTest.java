@@ -37,12 +37,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.PdServer;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.command.Completion;
-import org.pdtoolkit.ctl.command.Session;
-import org.pdtoolkit.ctl.command.Settings;
 import org.pdtoolkit.ctl.render.Console;
 
 /** The shell, fed with keys over a terminal without a screen. */
@@ -89,7 +90,7 @@ class ShellTest {
                         "",
                         "",
                         Duration.ofSeconds(2 * PATIENCE_SECONDS));
-        Session session = new Session(console(), Settings.of(connection));
+        Session session = new Session(new CommandRunner(), console(), Settings.of(connection));
         session.setAliases(aliases);
         return session;
     }

@@ -3,7 +3,7 @@ package org.pdtoolkit.placement.driver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.pdtoolkit.kv.Consensus;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.Owner;

@@ -1,6 +1,6 @@
 package org.pdtoolkit.placement.election;
 
-import org.pdtoolkit.kv.Consensus;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.TimeSource;
 
 /**

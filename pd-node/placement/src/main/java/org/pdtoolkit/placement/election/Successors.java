@@ -1,7 +1,7 @@
 package org.pdtoolkit.placement.election;
 
-import org.pdtoolkit.kv.Consensus;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Member;
 
 /**
  * Whom leadership may be handed to.

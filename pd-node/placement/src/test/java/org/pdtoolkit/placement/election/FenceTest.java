@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Consensus;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.TimeSource;
 
 class FenceTest {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.TimeSource;

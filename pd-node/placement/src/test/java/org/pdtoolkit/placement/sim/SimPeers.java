@@ -2,7 +2,7 @@ package org.pdtoolkit.placement.sim;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.PdDatacentres.Introduction;
 import org.pdtoolkit.placement.PdDatacentres.Passed;

@@ -2,8 +2,8 @@ package org.pdtoolkit.placement.sim;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.kv.Consensus;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Member;
 
 /** What one member's consensus thread has published last; stale while the process is paused. */
 public final class SimView implements Consensus {

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.pdtoolkit.kv.MemberUrl;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageException;
 
 /**

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pdtoolkit.server.auth.JwtTokens;
+import org.pdtoolkit.server.etcd.auth.JwtTokens;
 import org.pdtoolkit.server.tls.CipherSuites;
 import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.server.tls.TlsFileException;

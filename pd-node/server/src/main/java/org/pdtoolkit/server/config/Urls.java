@@ -5,8 +5,8 @@ import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.pdtoolkit.kv.Member;
-import org.pdtoolkit.kv.MemberUrl;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberUrl;
 
 /** The URL rules shared by every key that takes URLs. Texts follow etcd where etcd has one. */
 final class Urls {

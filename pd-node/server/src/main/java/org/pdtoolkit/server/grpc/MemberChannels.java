@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.kv.MemberUrl;
+import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.server.port.Outbound;
 import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.server.tls.TlsFileException;

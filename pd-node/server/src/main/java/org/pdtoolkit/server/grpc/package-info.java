@@ -1,2 +1,2 @@
-/** What gRPC services share: how calls end, connections to the other members, limits of calls. */
+/** What gRPC services share: how calls end, and connections to the other members. */
 package org.pdtoolkit.server.grpc;

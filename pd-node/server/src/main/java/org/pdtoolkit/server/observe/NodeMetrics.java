@@ -2,8 +2,8 @@ package org.pdtoolkit.server.observe;
 
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.pdtoolkit.kv.Consensus;
 import org.pdtoolkit.kv.Maintenance;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.PdLeadership;
 
 /** Figures of consensus and leadership, under the originals' names where they exist. */

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.server.content.ContentSink;
+import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.HardState;

@@ -1,6 +1,6 @@
 package org.pdtoolkit.server.offline;
 
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.member.disk.StorageChoice;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -11,9 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import org.pdtoolkit.server.content.ContentFormat;
-import org.pdtoolkit.server.content.ContentSink;
-import org.pdtoolkit.server.content.SnapshotFormat;
+import org.pdtoolkit.member.content.ContentFormat;
+import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.content.SnapshotFormat;
 
 /**
  * A file that a client saved from the Snapshot call, {@link SnapshotFormat}.

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.StorageFormat;
 

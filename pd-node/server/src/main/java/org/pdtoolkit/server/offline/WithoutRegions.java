@@ -2,7 +2,7 @@ package org.pdtoolkit.server.offline;
 
 import java.io.IOException;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.server.content.ContentSink;
+import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;

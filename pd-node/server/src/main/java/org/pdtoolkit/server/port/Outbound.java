@@ -12,7 +12,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import org.pdtoolkit.kv.MemberUrl;
+import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
  * Calls to servers whose host {@link URI} does not take for one, such as {@code tidb_pd_1}. gRPC

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.pdtoolkit.kv.MemberUrl;
+import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
  * Client URLs of the members, in the order in which they are tried.

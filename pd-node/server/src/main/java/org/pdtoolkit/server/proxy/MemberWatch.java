@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.kv.MemberUrl;
+import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.server.observe.Reasons;
 import org.pdtoolkit.server.port.Outbound;
 import org.pdtoolkit.server.tls.TlsContexts;

@@ -6,9 +6,6 @@
  * and gRPC calls go onward without being understood, but for one thing: a read-only proxy decides
  * by {@link org.pdtoolkit.server.proxy.RpcTable} which of them change something.
  *
- * <p>May import wire, the SPI's file helpers, {@code server.port}, {@code server.gateway} and
- * {@code server.observe}.
- *
  * <p>Source: etcd page, section 21.
  */
 package org.pdtoolkit.server.proxy;

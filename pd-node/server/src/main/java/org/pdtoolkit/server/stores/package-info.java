@@ -3,7 +3,6 @@
  * them. For trying things out and for comparing how clusters are balanced.
  *
  * <p>Start with {@link org.pdtoolkit.server.stores.StoresCommand}; {@code World} is what the stores
- * hold, {@code PdSession} how they speak. May import wire, {@code server.grpc} and {@code
- * server.offline}'s frame for tools.
+ * hold, {@code PdSession} how they speak.
  */
 package org.pdtoolkit.server.stores;

@@ -26,7 +26,7 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.KvMachine;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.StorageFormat;

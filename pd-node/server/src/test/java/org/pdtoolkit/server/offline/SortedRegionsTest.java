@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.server.content.ContentEncoder;
+import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.Picture;
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.RawHttp;
 
@@ -120,7 +121,7 @@ class ClientPortTest {
     void everyAddressIsListenedOnAndReported() throws IOException {
         port =
                 ClientPort.start(
-                        List.of(Ports.candidate(), Ports.candidate()),
+                        List.of(Loopback.candidate(), Loopback.candidate()),
                         Optional.empty(),
                         health(),
                         echo);
@@ -133,7 +134,7 @@ class ClientPortTest {
     @Test
     void aPortInUseIsRefusedByNameAndNothingStaysOpen() throws IOException {
         open();
-        InetSocketAddress free = Ports.candidate();
+        InetSocketAddress free = Loopback.candidate();
         PortException refused =
                 assertThrows(
                         PortException.class,

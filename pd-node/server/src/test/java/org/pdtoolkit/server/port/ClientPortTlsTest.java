@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.server.support.Certificates;
 import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.RawHttp;
@@ -278,7 +279,7 @@ class ClientPortTlsTest {
                             PortException.class,
                             () ->
                                     ClientPort.start(
-                                            List.of(Ports.candidate()),
+                                            List.of(Loopback.candidate()),
                                             Optional.of(files),
                                             List.of(),
                                             call -> null));

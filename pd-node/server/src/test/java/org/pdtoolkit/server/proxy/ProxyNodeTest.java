@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.server.port.ClientPort;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
@@ -153,7 +154,7 @@ class ProxyNodeTest {
                 proxy =
                         ProxyNode.start(
                                 new ProxySettings(
-                                        List.of(Ports.candidate()),
+                                        List.of(Loopback.candidate()),
                                         Optional.empty(),
                                         Optional.empty(),
                                         directory,

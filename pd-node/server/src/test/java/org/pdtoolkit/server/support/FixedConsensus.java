@@ -2,8 +2,8 @@ package org.pdtoolkit.server.support;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.kv.Consensus;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Member;
 
 /** A consensus group whose state a test sets. */
 public final class FixedConsensus implements Consensus {

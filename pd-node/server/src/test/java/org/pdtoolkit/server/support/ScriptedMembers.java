@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.Member;
-import org.pdtoolkit.kv.MemberChanges;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberChanges;
 
 /** Removes members as a test says; knows no other change. */
 public final class ScriptedMembers implements MemberChanges {

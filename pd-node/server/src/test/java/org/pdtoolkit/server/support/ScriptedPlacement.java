@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Member;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PdIds;

@@ -28,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -45,43 +46,59 @@ class ArchitectureTest {
     private static final String KV = "org.pdtoolkit.kv..";
     private static final String SCHEDULE = "org.pdtoolkit.schedule..";
     private static final String PLACEMENT = "org.pdtoolkit.placement..";
+    private static final String MEMBER = "org.pdtoolkit.member..";
     private static final String SERVER = "org.pdtoolkit.server..";
 
     /**
-     * Packages of the server and those of the server that each may use: sockets and certificates
-     * know nothing above them, an API's packages know the tools and contracts below them and not
-     * one another. A new package gets a row.
+     * Packages, and those of the same module that each may use: sockets and certificates know
+     * nothing above them, an API's packages know the tools and contracts below them and not one
+     * another. A new package gets a row. The root of a module may use all of it.
      */
-    private static final String SERVER_TABLE =
+    private static final String IMPORTS =
             """
-            tls         |
-            port        | tls
-            store       |
-            content     |
-            auth        | port tls
-            config      | auth store tls
-            observe     | config
-            transport   | store
-            runtime     | content observe store transport
-            offline     | config content runtime store
-            discovery   | config observe port runtime tls
-            bootstrap   | config discovery grpc runtime tls transport
-            gateway     | port
-            proxy       | gateway observe port tls
-            cluster     | config port
-            replication | cluster config
-            metrics     | observe replication
-            guard       | cluster
-            settings    | cluster config port
-            resource    | cluster port settings
-            keyspace    | cluster config port
-            gc          | cluster keyspace port
-            grpc        | guard port tls
-            grpc.etcd   | auth grpc port tls
-            grpc.pd     | cluster gc grpc keyspace observe port replication resource tls
-            http        | cluster gc guard keyspace observe port replication resource settings tls
-            stores      | grpc
-            systemd     |
+            member.content         |
+            member.disk            |
+            member.group           |
+            member.peer            | disk
+            member.start           | disk group peer
+            member.loop            | content disk group peer start
+            server.tls             |
+            server.work            |
+            server.errors          |
+            server.systemd         |
+            server.port            | tls
+            server.rest            | errors port
+            server.grpc            | port tls
+            server.config          | etcd.auth tls
+            server.observe         | config errors
+            server.offline         | config
+            server.start.discovery | config observe port tls
+            server.start           | config grpc start.discovery tls
+            server.proxy           | etcd.gateway observe port tls
+            server.stores          | grpc
+            server.etcd.auth       | tls work
+            server.etcd.gateway    | port work
+            server.etcd.grpc       | errors etcd.auth grpc tls work
+            server.etcd.pages      | observe port rest work
+            server.pd.access       | rest
+            server.pd.cluster      | errors rest work
+            server.pd.replication  | pd.cluster rest
+            server.pd.metrics      | observe pd.replication
+            server.pd.settings     | config errors pd.cluster rest
+            server.pd.resource     | errors pd.settings rest
+            server.pd.keyspace     | errors pd.cluster rest
+            server.pd.gc           | errors pd.keyspace rest
+            server.pd.grpc         | errors grpc observe port tls
+            server.pd.grpc         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
+            server.pd.http         | errors observe port rest tls work pd.access pd.settings
+            server.pd.http         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
+            ctl.client             |
+            ctl.keys               | client
+            ctl.render             | client
+            ctl.cli                | client render
+            ctl.command.*          | cli client keys render
+            ctl.command            | cli client command.* render
+            ctl.shell              | cli client command render
             """;
 
     /** Futures cross the contract between the layers; nothing else of concurrency does. */
@@ -191,7 +208,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void placementKnowsOnlyTheRootOfKv() {
+    void placementKnowsOnlyTheContractsOfKv() {
         holds(
                 classes()
                         .that()
@@ -202,6 +219,7 @@ class ArchitectureTest {
                                         PLACEMENT,
                                         SCHEDULE,
                                         "org.pdtoolkit.kv",
+                                        "org.pdtoolkit.kv.group",
                                         "org.pdtoolkit.bytes",
                                         "java..")));
     }
@@ -264,7 +282,7 @@ class ArchitectureTest {
         holds(
                 noClasses()
                         .that()
-                        .resideInAPackage(SERVER)
+                        .resideInAnyPackage(SERVER, MEMBER)
                         .should()
                         .dependOnClassesThat(
                                 resideInAnyPackage(
@@ -273,67 +291,74 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesOfTheServerUseWhatTheirRowSays() {
-        Map<String, List<String>> rows = new HashMap<>();
-        SERVER_TABLE
-                .lines()
-                .map(row -> row.split("\\|", -1))
-                .forEach(row -> rows.put(row[0].strip(), List.of(row[1].strip().split(" "))));
+    void packagesUseWhatTheirRowSays() {
+        Map<String, Set<String>> rows = new HashMap<>();
+        for (String row : IMPORTS.lines().toList()) {
+            String[] cells = row.split("\\|", -1);
+            rows.computeIfAbsent(cells[0].strip(), name -> new TreeSet<>())
+                    .addAll(List.of(cells[1].strip().split(" ")));
+        }
+        // pdctl is not on the class path: tests run it as a process.
+        JavaClasses pdctl = new ClassFileImporter().importPath("../../pdctl/target/classes");
         Set<String> mistakes = new TreeSet<>();
-        for (JavaClass user : CLASSES.that(resideInAPackage(SERVER).and(not(SERVER_ROOT)))) {
-            String from = inServer(user);
-            if (!rows.containsKey(from)) {
-                mistakes.add(from + " has no row");
+        Set<String> seen = new TreeSet<>();
+        for (JavaClass user : Stream.concat(CLASSES.stream(), pdctl.stream()).toList()) {
+            String from = rowOf(user);
+            if (!from.matches("(member|server|ctl)\\..*")) {
                 continue;
             }
+            seen.add(from);
+            String module = from.substring(0, from.indexOf('.'));
             for (Dependency use : user.getDirectDependenciesFromSelf()) {
                 JavaClass used = use.getTargetClass().getBaseComponentType();
-                String to = inServer(used);
-                if (resideInAPackage(SERVER).test(used)
-                        && !to.equals(from)
-                        && !rows.get(from).contains(to)) {
+                String to = rowOf(used);
+                if (to.startsWith(module)
+                        && !used.getPackageName().equals(user.getPackageName())
+                        && !rows.getOrDefault(from, Set.of())
+                                .contains(to.replace(module + ".", ""))) {
                     mistakes.add(from + " uses " + to + ", as in " + user.getSimpleName());
                 }
             }
         }
+        assertEquals(new TreeSet<>(rows.keySet()), seen, "a row for each package");
         assertEquals(Set.of(), mistakes);
     }
 
-    private static String inServer(JavaClass one) {
-        return one.getPackageName().replaceFirst("^org\\.pdtoolkit\\.server\\.?", "");
+    private static String rowOf(JavaClass one) {
+        return one.getPackageName()
+                .replace("org.pdtoolkit.", "")
+                .replaceFirst("^ctl\\.command\\..*", "ctl.command.*");
     }
 
     @Test
-    void adaptersKnowNeitherOneAnotherNorTheRuntime() {
-        String grpc = "org.pdtoolkit.server.grpc..";
-        String http = "org.pdtoolkit.server.http..";
-        String runtime = "org.pdtoolkit.server.runtime..";
+    void adaptersAndTheMemberDoNotKnowOneAnother() {
         holds(
                 noClasses()
                         .that()
-                        .resideInAPackage(grpc)
+                        .resideInAnyPackage(
+                                "..server.etcd..",
+                                "..server.pd..",
+                                "..server.grpc..",
+                                "..server.rest..",
+                                "..server.port..")
                         .should()
-                        .dependOnClassesThat(resideInAnyPackage(http, runtime, RAFT)));
+                        .dependOnClassesThat(resideInAnyPackage(MEMBER, RAFT)));
         holds(
                 noClasses()
                         .that()
-                        .resideInAPackage(http)
+                        .resideInAPackage(MEMBER)
                         .should()
-                        .dependOnClassesThat(resideInAnyPackage(grpc, runtime, RAFT)));
-        holds(
-                noClasses()
-                        .that()
-                        .resideInAPackage(runtime)
-                        .should()
-                        .dependOnClassesThat(resideInAnyPackage(grpc, http, PLACEMENT)));
+                        .dependOnClassesThat(
+                                resideInAnyPackage(
+                                        SERVER, PLACEMENT, "org.pdtoolkit.wire..", "io.grpc..")));
     }
 
     /** A page that is given to no server answers 404, and nothing else would tell. */
     @Test
     void everyPageAndCallIsServed() {
         DescribedPredicate<JavaClass> served =
-                assignableTo("org.pdtoolkit.server.http.Pages")
-                        .or(assignableTo("org.pdtoolkit.server.grpc.pd.PdCalls"))
+                assignableTo("org.pdtoolkit.server.rest.Pages")
+                        .or(assignableTo("org.pdtoolkit.server.pd.grpc.PdCalls"))
                         .and(not(INTERFACES));
         assertTrue(CLASSES.stream().anyMatch(served), "there are pages and calls");
         for (JavaClass pages : CLASSES.that(served)) {
@@ -358,8 +383,9 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         for (String layer :
-                new String[] {"raft", "kv", "schedule", "placement", "server", "storage"}) {
+                new String[] {"raft", "kv", "schedule", "placement", "member", "storage"}) {
             holds(slices().matching("org.pdtoolkit." + layer + ".(*)..").should().beFreeOfCycles());
         }
+        holds(slices().matching("org.pdtoolkit.server.(**)").should().beFreeOfCycles());
     }
 }

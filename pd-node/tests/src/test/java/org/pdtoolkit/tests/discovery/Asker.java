@@ -11,11 +11,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.member.start.InitialCluster;
+import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.discovery.Discovery;
-import org.pdtoolkit.server.runtime.InitialCluster;
-import org.pdtoolkit.server.runtime.NodeStartException;
+import org.pdtoolkit.server.start.discovery.Discovery;
 
 /** Asks as nodes without data do that are started with some flags. Thread: any. */
 final class Asker implements AutoCloseable {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.server.discovery.ClusterFullException;
-import org.pdtoolkit.server.runtime.InitialCluster;
+import org.pdtoolkit.member.start.InitialCluster;
+import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.Ports;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.runtime.InitialCluster;
+import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.tests.discovery.DnsStub.Target;
 
 /** Founders that SRV records name. */

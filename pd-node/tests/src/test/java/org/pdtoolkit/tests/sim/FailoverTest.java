@@ -13,7 +13,7 @@ import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.server.runtime.ReconfigurationRules;
+import org.pdtoolkit.member.group.ReconfigurationRules;
 
 /**
  * For how long nobody serves when the leader is gone, and what must not cost a leader its place.

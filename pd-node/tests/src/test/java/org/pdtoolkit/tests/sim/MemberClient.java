@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.Member;
-import org.pdtoolkit.kv.MemberChanges.Changed;
-import org.pdtoolkit.server.runtime.ClusterIdentity;
-import org.pdtoolkit.server.runtime.ColdStart;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberChanges.Changed;
+import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.sim.Census.Kind;
 import org.pdtoolkit.tests.sim.Census.Step;
 

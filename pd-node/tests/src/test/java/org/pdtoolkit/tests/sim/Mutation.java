@@ -1,7 +1,7 @@
 package org.pdtoolkit.tests.sim;
 
-import org.pdtoolkit.kv.Consensus;
 import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.storage.Storage;
 
 /** A bug planted at the seams of a member, to see whether the simulation notices. */

@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.peer.PeerHandler;
+import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
-import org.pdtoolkit.server.transport.PeerHandler;
-import org.pdtoolkit.server.transport.PeerNetwork;
 
 /**
  * Links between the nodes. Fault model: any message may be lost, delayed by up to seconds, repeated

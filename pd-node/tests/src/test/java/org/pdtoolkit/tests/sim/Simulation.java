@@ -11,8 +11,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
-import org.pdtoolkit.server.runtime.ColdStart;
-import org.pdtoolkit.server.runtime.ReconfigurationRules;
+import org.pdtoolkit.member.group.ReconfigurationRules;
+import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.check.TsoHistory;
 
 /** One cluster, one seed: starts, suffers, heals, and must work again. */

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.server.runtime.CompactionPolicy;
-import org.pdtoolkit.server.runtime.InitialCluster;
-import org.pdtoolkit.server.runtime.NodeOptions;
-import org.pdtoolkit.server.runtime.ReconfigurationRules;
-import org.pdtoolkit.server.runtime.RuntimeOptions;
-import org.pdtoolkit.server.runtime.StoreBounds;
-import org.pdtoolkit.server.store.StorageChoice;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.group.ReconfigurationRules;
+import org.pdtoolkit.member.start.CompactionPolicy;
+import org.pdtoolkit.member.start.InitialCluster;
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.RuntimeOptions;
+import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.file.FileStorageProvider;
 
@@ -80,6 +80,7 @@ record SimulationOptions(
                         StoreBounds.NONE);
         return new NodeOptions(
                 name,
+                "{}",
                 directory,
                 new StorageChoice("file", STORAGE_OPTIONS),
                 List.of(),

@@ -1,0 +1,82 @@
+package org.pdtoolkit.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.Membership;
+import org.pdtoolkit.member.loop.NodeContext;
+import org.pdtoolkit.member.peer.PeerNetwork;
+
+/**
+ * Says for as long as nobody leads that it is so, and which members are missing: a log that has
+ * fallen silent looks like one of a healthy member.
+ *
+ * <p>Thread: timer.
+ */
+final class NoLeaderNotice {
+    private static final Logger LOG = LogManager.getLogger(NoLeaderNotice.class);
+    private static final long FIRST_NANOS = 5_000_000_000L;
+    private static final long PAUSE_NANOS = 30_000_000_000L;
+
+    private final NodeContext context;
+    private final long self;
+    private final Membership membership;
+    private final GroupState state;
+    private final PeerNetwork network;
+    private long nextNanos;
+
+    NoLeaderNotice(
+            NodeContext context,
+            long self,
+            Membership membership,
+            GroupState state,
+            PeerNetwork network) {
+        this.context = context;
+        this.self = self;
+        this.membership = membership;
+        this.state = state;
+        this.network = network;
+        this.nextNanos = context.now() + FIRST_NANOS;
+    }
+
+    void poll() {
+        long now = context.now();
+        if (state.softState().leader() != 0 || membership.isRemoved(self)) {
+            nextNanos = now + FIRST_NANOS;
+        } else if (now - nextNanos >= 0) {
+            nextNanos = now + PAUSE_NANOS;
+            LOG.warn("{}", text());
+        }
+    }
+
+    /** What is missing for a leader, as far as this member can see. */
+    String text() {
+        int voters = 0;
+        List<String> missing = new ArrayList<>();
+        for (Member member : membership.members()) {
+            if (!member.learner()) {
+                voters++;
+                if (member.id() != self && network.connectedMillis(member.id()) < 0) {
+                    missing.add(membership.nameOf(member.id()) + " at " + member.peerUrls());
+                }
+            }
+        }
+        int present = voters - missing.size();
+        if (present > voters / 2) {
+            return "no leader yet: "
+                    + present
+                    + " of "
+                    + voters
+                    + " members are connected and should elect one";
+        }
+        return "no quorum: "
+                + present
+                + " of "
+                + voters
+                + " members, writes and timestamps wait; not reached: "
+                + String.join(", ", missing);
+    }
+}

@@ -1,0 +1,34 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.raft.MessageType;
+
+/**
+ * How long the other members take to answer a heartbeat. What is asked meanwhile does not count.
+ *
+ * <p>Thread: any.
+ */
+public final class RoundTrips {
+    private final Map<Long, Long> asked = new ConcurrentHashMap<>();
+    private final Timings.Timing times;
+
+    public RoundTrips(Timings.Timing times) {
+        this.times = times;
+    }
+
+    void sent(Message message, long now) {
+        if (message.type() == MessageType.HEARTBEAT) {
+            asked.putIfAbsent(message.to(), now);
+        }
+    }
+
+    public void received(Message message, long now) {
+        Long since =
+                message.type() == MessageType.HEARTBEAT_RESP ? asked.remove(message.from()) : null;
+        if (since != null) {
+            times.record(now - since);
+        }
+    }
+}

@@ -1,0 +1,344 @@
+package org.pdtoolkit.member.peer;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.raft.Message;
+
+/**
+ * The calling side of one stream to one peer; dials again for as long as it is open.
+ *
+ * <p>Thread: {@link #send} and {@link #flush} from consensus, the rest on the link's event loop.
+ * What cannot be sent now is lost and reported: Raft repeats itself.
+ */
+final class PeerLink {
+    private static final Logger LOG = LogManager.getLogger(PeerLink.class);
+    private static final String CLOSED = "it has closed the connection";
+    private static final long BACKOFF_MIN_MILLIS = 20;
+
+    /** With the time limit of a connect, the longest that a peer is back and not used. */
+    private static final long BACKOFF_MAX_MILLIS = 300;
+
+    private static final long REFUSED_MILLIS = 1_000;
+    private static final int DIAL_FAILURES_MAX = 10;
+
+    private final PeerFrame.Stream stream;
+    private final PeerIdentity self;
+    private final long peer;
+    private final PeerHandler handler;
+    private final Bootstrap bootstrap;
+    private final EventLoop loop;
+    private final int silenceMillis;
+    private final LogLimiter limiter;
+    private volatile List<URI> urls;
+    private volatile Channel ready;
+    private volatile URI readyUrl;
+    private volatile long readyNanos;
+    private volatile boolean closed;
+    private Channel dialling;
+    private long backoffMillis = BACKOFF_MIN_MILLIS;
+    private int attempt;
+
+    /** What has been logged since the peer was connected last. */
+    private final Set<String> dialFailures = new HashSet<>();
+
+    /** Why the connection ends, as far as is known. */
+    private String failure = CLOSED;
+
+    /** Whether the last line about this peer says that it cannot be reached, or there is none. */
+    private boolean newsOfPeer = true;
+
+    /** Frames between {@link #send} and {@link #flush}. Thread: consensus. */
+    private final List<ByteBuf> unsent = new ArrayList<>();
+
+    private long unsentBytes;
+
+    PeerLink(
+            PeerFrame.Stream stream,
+            PeerIdentity self,
+            long peer,
+            PeerHandler handler,
+            Dialler dialler,
+            LogLimiter limiter) {
+        this.stream = stream;
+        this.self = self;
+        this.peer = peer;
+        this.handler = handler;
+        this.limiter = limiter;
+        this.loop = dialler.group().next();
+        this.bootstrap = dialler.bootstrap(loop);
+        this.ssl = dialler.ssl();
+        this.silenceMillis = dialler.silenceMillis();
+        this.traffic = dialler.traffic();
+    }
+
+    private final SslContext ssl;
+    private final PeerTraffic traffic;
+
+    /**
+     * What every link needs to dial.
+     *
+     * @param silenceMillis after which a connection is taken for dead
+     */
+    record Dialler(
+            EventLoopGroup group,
+            Bootstrap template,
+            SslContext ssl,
+            int silenceMillis,
+            PeerTraffic traffic) {
+        Bootstrap bootstrap(EventLoop loop) {
+            return template.clone(loop);
+        }
+    }
+
+    void open(List<URI> peerUrls) {
+        urls = peerUrls;
+        loop.execute(this::dial);
+    }
+
+    void update(List<URI> peerUrls) {
+        urls = peerUrls;
+    }
+
+    boolean isUp() {
+        return ready != null;
+    }
+
+    /** The peer's URLs, the one that is known to work first. */
+    List<URI> urlsToTry() {
+        List<URI> sorted = new ArrayList<>(urls);
+        URI working = readyUrl;
+        if (sorted.remove(working)) {
+            sorted.add(0, working);
+        }
+        return sorted;
+    }
+
+    /** For how long it has been up; negative while it is not. */
+    long upMillis() {
+        return isUp() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readyNanos) : -1;
+    }
+
+    /** Queues a message; {@link #flush} sends it. Returns whether it may arrive. */
+    boolean send(Message message) {
+        Channel channel = ready;
+        if (channel == null || channel.bytesBeforeUnwritable() <= unsentBytes) {
+            return false;
+        }
+        ByteBuf frame =
+                PeerFrame.encode(
+                        channel.alloc(),
+                        PeerFrame.Type.MESSAGE,
+                        out -> MessageCodec.encode(message, out));
+        unsent.add(frame);
+        unsentBytes += frame.readableBytes();
+        return true;
+    }
+
+    /** All that is queued leaves at once: each write from here wakes the loop up. */
+    void flush() {
+        if (unsent.isEmpty()) {
+            return;
+        }
+        ByteBuf all = Unpooled.wrappedBuffer(unsent.toArray(ByteBuf[]::new));
+        unsent.clear();
+        unsentBytes = 0;
+        Channel channel = ready;
+        if (channel == null) {
+            all.release();
+        } else {
+            channel.writeAndFlush(all, channel.voidPromise());
+        }
+    }
+
+    void close() {
+        closed = true;
+        loop.execute(
+                () -> {
+                    if (dialling != null) {
+                        dialling.close();
+                    }
+                });
+    }
+
+    private void dial() {
+        if (closed) {
+            return;
+        }
+        URI url = urls.get(Math.floorMod(attempt++, urls.size()));
+        MemberUrl place = MemberUrl.of(url.toString());
+        ChannelFuture future =
+                bootstrap
+                        .clone()
+                        .handler(new Initializer(url))
+                        .connect(InetSocketAddress.createUnresolved(place.host(), place.port()));
+        dialling = future.channel();
+        future.addListener(done -> onDialled(url, done.isSuccess(), done.cause()));
+        dialling.closeFuture().addListener(done -> onClosed());
+    }
+
+    private void onDialled(URI url, boolean success, Throwable cause) {
+        if (success || closed || stream != PeerFrame.Stream.CONTROL) {
+            return;
+        }
+        // Once for each way in which it fails, until it is connected.
+        if (dialFailures.size() < DIAL_FAILURES_MAX && dialFailures.add(cause.getMessage())) {
+            LOG.info(
+                    "peer not reachable yet: peer={} url={} cause=\"{}\"",
+                    handler.nameOf(peer),
+                    url,
+                    cause.getMessage());
+        }
+    }
+
+    private void onClosed() {
+        boolean wasUp = ready != null;
+        ready = null;
+        if (closed) {
+            return;
+        }
+        if (wasUp) {
+            handler.onUnreachable(peer);
+            if (stream == PeerFrame.Stream.CONTROL && limiter.allow("lost-" + peer)) {
+                LOG.warn("peer lost: peer={} cause=\"{}\"", handler.nameOf(peer), failure);
+                newsOfPeer = true;
+            }
+        }
+        loop.schedule(this::dial, backoffMillis, TimeUnit.MILLISECONDS);
+        backoffMillis = Math.min(BACKOFF_MAX_MILLIS, backoffMillis * 2);
+    }
+
+    private void onWelcome(Channel channel, URI url) {
+        backoffMillis = BACKOFF_MIN_MILLIS;
+        readyUrl = url;
+        readyNanos = System.nanoTime();
+        ready = channel;
+        failure = CLOSED;
+        if (stream == PeerFrame.Stream.CONTROL && newsOfPeer) {
+            dialFailures.clear();
+            LOG.info("peer connected: peer={} url={}", handler.nameOf(peer), url);
+            newsOfPeer = false;
+        }
+    }
+
+    private void onRefused(int reason) {
+        backoffMillis = REFUSED_MILLIS;
+        if (reason == Refusal.REMOVED.ordinal()) {
+            handler.onRemoved(peer);
+            return;
+        }
+        if (limiter.allow("refused-" + peer + reason)) {
+            LOG.error(
+                    "peer refuses this member: peer={} reason=\"it {}\" hint=\"check"
+                            + " --initial-cluster, --initial-cluster-token and that the"
+                            + " data dir belongs to this cluster\"",
+                    handler.nameOf(peer),
+                    Refusal.describe(reason));
+        }
+    }
+
+    private final class Initializer extends ChannelInitializer<Channel> {
+        private final URI url;
+
+        Initializer(URI url) {
+            this.url = url;
+        }
+
+        @Override
+        protected void initChannel(Channel channel) {
+            KeepAlive keepAlive = new KeepAlive(silenceMillis);
+            if (ssl != null) {
+                MemberUrl place = MemberUrl.of(url.toString());
+                channel.pipeline()
+                        .addLast(ssl.newHandler(channel.alloc(), place.host(), place.port()));
+            }
+            channel.pipeline()
+                    .addFirst(traffic, keepAlive)
+                    .addLast(new PeerFrameDecoder())
+                    .addLast(new Caller(url, keepAlive));
+        }
+    }
+
+    private final class Caller extends SimpleChannelInboundHandler<PeerFrame> {
+        private final URI url;
+        private final KeepAlive keepAlive;
+
+        Caller(URI url, KeepAlive keepAlive) {
+            super(false);
+            this.url = url;
+            this.keepAlive = keepAlive;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            Hello hello =
+                    new Hello(
+                            stream,
+                            self.clusterId(),
+                            handler.incarnation(),
+                            self.memberId(),
+                            peer,
+                            handler.promiseMillis(),
+                            handler.ownUrls());
+            context.write(context.alloc().buffer(8).writeBytes(PeerFrame.PREFACE));
+            context.writeAndFlush(
+                    PeerFrame.encode(context.alloc(), PeerFrame.Type.HELLO, hello::encode));
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, PeerFrame frame) {
+            try {
+                switch (frame.type()) {
+                    case WELCOME -> welcome(context, frame.payload());
+                    case REFUSED -> {
+                        onRefused(frame.payload().readUnsignedByte());
+                        context.close();
+                    }
+                    case ALIVE -> {}
+                    default -> throw new IllegalArgumentException("unexpected " + frame.type());
+                }
+            } finally {
+                frame.payload().release();
+            }
+        }
+
+        private void welcome(ChannelHandlerContext context, ByteBuf answer) {
+            if (answer.readUnsignedByte() != 0) {
+                handler.onKnownTo(peer);
+            }
+            handler.onPromise(peer, answer.readInt());
+            if (answer.isReadable()) {
+                keepAlive.speak();
+                KeepAlive.say(context);
+            } else {
+                // An earlier version, which says nothing while it has nothing to say.
+                context.pipeline().remove(keepAlive);
+            }
+            onWelcome(context.channel(), url);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            failure = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+            context.close();
+        }
+    }
+}

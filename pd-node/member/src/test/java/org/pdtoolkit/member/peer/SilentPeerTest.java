@@ -1,0 +1,253 @@
+package org.pdtoolkit.member.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.member.peer.PeerFrame.Stream;
+import org.pdtoolkit.member.peer.PeerFrame.Type;
+import org.pdtoolkit.member.peer.PeerTransport.Patience;
+import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
+import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.raft.MessageType;
+
+/** Machines that vanish without a word, and come back, elsewhere or by another way. */
+@Timeout(value = 60, unit = TimeUnit.SECONDS)
+class SilentPeerTest {
+    private static final int SILENCE_MILLIS = 400;
+    private static final Patience PATIENCE = new Patience(10_000, 10_000, SILENCE_MILLIS);
+
+    private static Message heartbeat(long from, long to) {
+        return Message.builder(MessageType.HEARTBEAT).from(from).to(to).term(1).build();
+    }
+
+    private static TestPeer member(long id) {
+        return new TestPeer(id, PATIENCE, 1L, 2L);
+    }
+
+    /** Takes connections, greets back as {@code welcome} says, and then does nothing more. */
+    private static final class StandIn implements AutoCloseable {
+        private final ServerSocket server;
+        private final List<Socket> accepted = new ArrayList<>();
+
+        StandIn() throws IOException {
+            server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        }
+
+        URI url() {
+            return URI.create("http://127.0.0.1:" + server.getLocalPort());
+        }
+
+        void greet(byte... welcome) throws IOException {
+            Socket socket = server.accept();
+            accepted.add(socket);
+            socket.getOutputStream()
+                    .write(RawPeer.frame(Type.WELCOME, out -> out.writeBytes(welcome)));
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Socket socket : accepted) {
+                socket.close();
+            }
+            server.close();
+        }
+    }
+
+    @Test
+    void aPeerThatSaysNothingIsLostAndDialledAgain() throws Exception {
+        try (StandIn silent = new StandIn();
+                TestPeer one = member(1)) {
+            one.transport.setPeers(Map.of(2L, List.of(silent.url())));
+            for (int stream = 0; stream < 2; stream++) {
+                silent.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1, (byte) 1);
+            }
+            assertEquals(2, TestPeer.next(one.unreachable));
+            assertEquals(2, TestPeer.next(one.unreachable));
+            assertEquals(0, one.transport.peersUp());
+            silent.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1, (byte) 1);
+        }
+    }
+
+    @Test
+    void aCallerThatFallsSilentIsHungUpOn() throws Exception {
+        try (TestPeer one = member(1);
+                RawPeer caller = new RawPeer(one.address())) {
+            caller.hello(Stream.CONTROL, 2, 1).say(Type.ALIVE).flush();
+            caller.expect(Type.WELCOME).expect(Type.ALIVE);
+            caller.untilClosed();
+        }
+    }
+
+    @Test
+    void aStreamOnWhichNobodyHasAnythingToSayStaysUp() throws Exception {
+        try (TestPeer one = member(1);
+                TestPeer two = member(2)) {
+            one.connect(two);
+            one.sendUntilReceived(heartbeat(1, 2), two);
+            assertEquals(null, one.unreachable.poll(4 * SILENCE_MILLIS, TimeUnit.MILLISECONDS));
+            assertTrue(one.transport.connectedMillis(2) >= 3 * SILENCE_MILLIS);
+        }
+    }
+
+    /** Members of an earlier version know no ALIVE, and hang up on what they do not know. */
+    @Test
+    void anEarlierVersionMayBeSilent() throws Exception {
+        try (StandIn earlier = new StandIn();
+                TestPeer one = member(1);
+                RawPeer caller = new RawPeer(one.address())) {
+            caller.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
+            one.transport.setPeers(Map.of(2L, List.of(earlier.url())));
+            for (int stream = 0; stream < 2; stream++) {
+                earlier.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1);
+            }
+            assertEquals(null, one.unreachable.poll(3 * SILENCE_MILLIS, TimeUnit.MILLISECONDS));
+            assertEquals(1, one.transport.peersUp());
+            caller.say(heartbeat(2, 1)).flush();
+            assertEquals(heartbeat(2, 1), TestPeer.next(one.messages));
+        }
+    }
+
+    @Test
+    void aPeerIsFoundUnderItsNewAddress() throws Exception {
+        String name = "moving.invalid";
+        try (TestPeer one = member(1)) {
+            one.names.put(name, InetAddress.getByName("127.0.0.1"));
+            int port;
+            try (TestPeer before = member(2)) {
+                port = before.address().getPort();
+                URI url = URI.create("http://" + name + ":" + port);
+                one.transport.setPeers(Map.of(2L, List.of(url)));
+                one.sendUntilReceived(heartbeat(1, 2), before);
+            }
+            one.names.put(name, InetAddress.getByName("127.0.0.2"));
+            InetSocketAddress address = new InetSocketAddress("127.0.0.2", port);
+            try (TestPeer after = new TestPeer(2, PATIENCE, address, 1L, 2L)) {
+                one.sendUntilReceived(heartbeat(1, 2), after);
+            }
+        }
+    }
+
+    /** A name server that was cut off together with the peer answers late. */
+    @Test
+    void theOldAddressServesWhileTheNameServerIsSilent() throws Exception {
+        CompletableFuture<InetAddress> silence = new CompletableFuture<>();
+        NameLookup.Names names =
+                new NameLookup.Names() {
+                    private boolean asked;
+
+                    @Override
+                    public synchronized InetAddress address(String host) {
+                        if (asked) {
+                            silence.join();
+                        }
+                        asked = true;
+                        return InetAddress.getLoopbackAddress();
+                    }
+                };
+        try (TestPeer two = member(2);
+                TestPeer listener = member(1);
+                PeerTransport one =
+                        new PeerTransport(
+                                new PeerIdentity(TestPeer.CLUSTER, 1),
+                                listener,
+                                null,
+                                PATIENCE,
+                                names)) {
+            URI url = URI.create("http://two.invalid:" + two.address().getPort());
+            one.setPeers(Map.of(2L, List.of(url)));
+            while (one.peersUp() == 0 || !two.messages.isEmpty()) {
+                Thread.onSpinWait();
+            }
+            two.removed.add(1L);
+            two.connect();
+            TestPeer.next(listener.unreachable);
+            two.removed.clear();
+            while (one.peersUp() == 0) {
+                Thread.onSpinWait();
+            }
+        } finally {
+            silence.complete(null);
+        }
+    }
+
+    @Test
+    void aSnapshotTakesAnyUrlOfItsReceiver() throws Exception {
+        try (TestPeer one = member(1);
+                TestPeer two = member(2)) {
+            URI nobody = URI.create("http://127.0.0.1:" + Loopback.candidate().getPort());
+            one.transport.setPeers(Map.of(2L, List.of(nobody, two.url())));
+            one.send(
+                    Message.builder(MessageType.SNAP)
+                            .from(1)
+                            .to(2)
+                            .term(5)
+                            .snapshot(TestPeer.SNAPSHOT)
+                            .build());
+            assertEquals(new SnapshotReport(2, true), TestPeer.next(one.reports));
+        }
+    }
+
+    /** The certificate is for 127.0.0.1. */
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "127.0.0.2"})
+    void aSnapshotGoesOnlyToThePeerThatTheCertificateNames(String host) throws Exception {
+        X509Bundle peer =
+                new CertificateBuilder()
+                        .ecp256()
+                        .subject("CN=peer")
+                        .addSanIpAddress("127.0.0.1")
+                        .setIsCertificateAuthority(true)
+                        .buildSelfSigned();
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                peer.toKeyManagerFactory().getKeyManagers(),
+                peer.toTrustManagerFactory().getTrustManagers(),
+                null);
+        InetAddress address = InetAddress.getByName(host);
+        try (ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 1, address)) {
+            CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> answerOnce(server));
+            URI url = URI.create("https://" + host + ":" + server.getLocalPort());
+            Hello hello = new Hello(Stream.SNAPSHOT, TestPeer.CLUSTER, 0, 1, 2, 100, List.of());
+            try (PeerCall call = PeerCall.connect(url, tls.getSocketFactory(), 10_000)) {
+                if (host.equals("127.0.0.1")) {
+                    call.greet(hello);
+                } else {
+                    SSLException refused =
+                            assertThrows(SSLException.class, () -> call.greet(hello));
+                    assertTrue(refused.getMessage().contains(host), refused.getMessage());
+                }
+            }
+            greeted.join();
+        }
+    }
+
+    private static void answerOnce(ServerSocket server) {
+        try (Socket socket = server.accept()) {
+            socket.getInputStream().readNBytes(PeerFrame.PREFACE.length);
+            socket.getOutputStream()
+                    .write(RawPeer.frame(Type.WELCOME, out -> out.writeByte(0).writeInt(1)));
+        } catch (IOException hungUp) {
+            assertTrue(hungUp instanceof SSLException, hungUp.toString());
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package org.pdtoolkit.member.start;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StoreBoundsTest {
+    private static final long MIB = 1 << 20;
+
+    /** Who follows the advice at the start is not given another one. */
+    @ParameterizedTest
+    @CsvSource({"100, true", "100, false", "8192, true", "8192, false"})
+    void theHeapThatIsAdvisedHoldsTheStore(long storeMib, boolean besideRegions) {
+        long advised =
+                StoreBounds.of(1, false, 64 * MIB, besideRegions).wholeHeapBytes(storeMib * MIB);
+
+        assertTrue(
+                StoreBounds.of(1, false, advised, besideRegions).heapBytes() >= storeMib * MIB,
+                "advised: " + advised);
+    }
+}

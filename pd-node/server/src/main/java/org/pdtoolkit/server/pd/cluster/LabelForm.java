@@ -1,0 +1,95 @@
+package org.pdtoolkit.server.pd.cluster;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.rule.LabelInput;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.server.rest.JsonTree;
+
+/**
+ * Rules that label key ranges, as PD writes them in JSON. Values are in the form of {@link
+ * JsonTree}.
+ */
+public final class LabelForm {
+    private LabelForm() {}
+
+    public static Map<String, Object> toJson(LabelRule rule) {
+        List<Object> labels = new ArrayList<>();
+        for (LabelRule.Label label : rule.labels()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("key", label.key());
+            json.put("value", label.value());
+            if (!label.ttl().isEmpty()) {
+                json.put("ttl", label.ttl());
+                json.put("start_at", label.startAt());
+            }
+            labels.add(json);
+        }
+        List<Object> ranges = new ArrayList<>();
+        for (KeySpan span : rule.spans()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("start_key", span.start().toHex());
+            json.put("end_key", span.end().toHex());
+            ranges.add(json);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", rule.id());
+        json.put("index", (long) rule.index());
+        json.put("labels", labels);
+        json.put("rule_type", "key-range");
+        json.put("data", ranges);
+        return json;
+    }
+
+    /** A rule as a client sends it, with what is wrong with the form of its key ranges. */
+    public static LabelInput input(Map<?, ?> json) {
+        LabelInput input = LabelRecords.input(json);
+        return new LabelInput(
+                input.id(),
+                input.index(),
+                input.labels(),
+                input.type(),
+                input.spans(),
+                misfit(json.get("data")));
+    }
+
+    private static String misfit(Object data) {
+        if (!(data instanceof List<?> ranges)) {
+            return "invalid rule type: " + goType(data);
+        }
+        for (Object range : ranges) {
+            if (!(range instanceof Map<?, ?> keys)) {
+                return "invalid rule type: " + typeOfType(range);
+            }
+            if (!(keys.get("start_key") instanceof String)) {
+                return "invalid startKey type: " + typeOfType(keys.get("start_key"));
+            }
+            if (!(keys.get("end_key") instanceof String)) {
+                return "invalid endKey type: " + typeOfType(keys.get("end_key"));
+            }
+        }
+        return "";
+    }
+
+    /** PD names the type of a value's type here, which is nearly always the same one. */
+    private static String typeOfType(Object value) {
+        return value == null ? "<nil>" : "*reflect.rtype";
+    }
+
+    /** How Go names the type of what came as JSON. */
+    private static String goType(Object value) {
+        if (value == null) {
+            return "<nil>";
+        }
+        if (value instanceof Number) {
+            return "float64";
+        }
+        if (value instanceof Boolean) {
+            return "bool";
+        }
+        return value instanceof Map<?, ?> ? "map[string]interface {}" : "string";
+    }
+}

@@ -1,0 +1,176 @@
+package org.pdtoolkit.server.pd.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.cluster.RegionMessages;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
+import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
+import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
+import org.pdtoolkit.wire.pdpb.GetRegionRequest;
+import org.pdtoolkit.wire.pdpb.GetRegionResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
+import org.pdtoolkit.wire.pdpb.QueryRegionResponse;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
+import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
+
+/**
+ * Where keys are: what clients ask before they talk to a store. Answers come from one state of all
+ * regions; a follower gives those that it has from the leader.
+ *
+ * <p>Buckets are never part of an answer, see {@link ReportBucketsStream}.
+ *
+ * <p>Source: PD's {@code pkg/utils/grpcutil/cluster.go}.
+ */
+public final class RegionCalls implements PdCalls {
+    private final PdChecks checks;
+    private final PdScheduling cluster;
+    private final BooleanSupplier inStep;
+    private final QueryCounters counters;
+
+    /**
+     * @param inStep whether a follower knows all regions of the leader
+     */
+    public RegionCalls(
+            PdChecks checks, PdScheduling cluster, BooleanSupplier inStep, QueryCounters counters) {
+        this.checks = checks;
+        this.cluster = cluster;
+        this.inStep = inStep;
+        this.counters = counters;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        Access access = Access.BOOTSTRAPPED_OR_FOLLOWER;
+        table
+                .unary(
+                        PDGrpc.getGetRegionMethod(),
+                        access,
+                        counted("GetRegion", GetRegionRequest::getHeader, this::byKey))
+                .unary(
+                        PDGrpc.getGetPrevRegionMethod(),
+                        access,
+                        counted("GetPrevRegion", GetRegionRequest::getHeader, this::before))
+                .unary(
+                        PDGrpc.getGetRegionByIDMethod(),
+                        access,
+                        counted("GetRegionByID", GetRegionByIDRequest::getHeader, this::byId))
+                .unary(
+                        PDGrpc.getScanRegionsMethod(),
+                        access,
+                        counted("ScanRegions", ScanRegionsRequest::getHeader, this::scan))
+                .unary(
+                        PDGrpc.getBatchScanRegionsMethod(),
+                        access,
+                        counted(
+                                "BatchScanRegions",
+                                BatchScanRegionsRequest::getHeader,
+                                this::batchScan))
+                .stream(
+                        PDGrpc.getQueryRegionMethod(),
+                        ServerCalls.asyncBidiStreamingCall(this::query));
+    }
+
+    private <Q, A> Function<Q, A> counted(
+            String name, Function<Q, RequestHeader> header, Function<Q, A> handler) {
+        return request ->
+                counters.counted(name, header.apply(request), () -> handler.apply(request));
+    }
+
+    private RegionReads regions() {
+        if (!inStep.getAsBoolean()) {
+            requireLeader();
+        }
+        return cluster.regions();
+    }
+
+    private GetRegionResponse byKey(GetRegionRequest request) {
+        return response(regions().at(RegionMessages.bytes(request.getRegionKey())));
+    }
+
+    private GetRegionResponse before(GetRegionRequest request) {
+        return response(before(regions(), request));
+    }
+
+    private static Region before(RegionReads regions, GetRegionRequest request) {
+        Region at = regions.at(RegionMessages.bytes(request.getRegionKey()));
+        return at == null ? null : regions.previous(at);
+    }
+
+    private GetRegionResponse byId(GetRegionByIDRequest request) {
+        return response(regions().get(request.getRegionId()));
+    }
+
+    /** The leader answers that there is none with nothing; a follower may just not know it yet. */
+    private GetRegionResponse response(Region region) {
+        if (region == null) {
+            requireLeader();
+            return GetRegionResponse.getDefaultInstance();
+        }
+        GetRegionResponse.Builder response =
+                GetRegionResponse.newBuilder()
+                        .setRegion(RegionMessages.region(region))
+                        .addAllDownPeers(RegionMessages.downPeers(region))
+                        .addAllPendingPeers(RegionMessages.pendingPeers(region));
+        if (region.leader() != null) {
+            response.setLeader(RegionMessages.peer(region.leader()));
+        }
+        return response.build();
+    }
+
+    private void requireLeader() {
+        if (!checks.serving()) {
+            throw new Refusal(ClusterErrors.REGION_NOT_FOUND);
+        }
+    }
+
+    private ScanRegionsResponse scan(ScanRegionsRequest request) {
+        KeySpan span =
+                new KeySpan(
+                        RegionMessages.bytes(request.getStartKey()),
+                        RegionMessages.bytes(request.getEndKey()));
+        List<Region> found = regions().scan(span, request.getLimit());
+        if (found.isEmpty()) {
+            requireLeader();
+        }
+        ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder();
+        for (Region region : found) {
+            org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
+            // Old clients know these two lists only.
+            response.addRegions(message)
+                    .addRegionMetas(message.getRegion())
+                    .addLeaders(message.getLeader());
+        }
+        return response.build();
+    }
+
+    private BatchScanRegionsResponse batchScan(BatchScanRegionsRequest request) {
+        List<Region> found = BatchScan.run(regions(), request);
+        if (found.isEmpty()) {
+            requireLeader();
+        }
+        BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();
+        found.forEach(region -> response.addRegions(RegionMessages.full(region)));
+        return response.build();
+    }
+
+    private StreamObserver<QueryRegionRequest> query(StreamObserver<QueryRegionResponse> client) {
+        return new QueryRegionStream(
+                checks,
+                cluster,
+                inStep,
+                counters,
+                (ServerCallStreamObserver<QueryRegionResponse>) client);
+    }
+}

@@ -1,0 +1,67 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.util.List;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.HttpApi;
+import org.pdtoolkit.server.rest.Page;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+
+/**
+ * Pages of PD whose subject pd-node does not have. They say so, so that nobody takes it for a
+ * mistake in the path. Where PD's own builds lack the subject too, the words are theirs.
+ */
+public final class AbsentPages implements Pages {
+    private static final String PLUGIN =
+            "plugin is disabled, please `PLUGIN=1 $(MAKE) pd-server` first";
+
+    @Override
+    public void addTo(Router router) {
+        router.add("POST", PdApi.V1 + "/plugin", absent("load " + PLUGIN))
+                .add("DELETE", PdApi.V1 + "/plugin", absent("unload " + PLUGIN))
+                .add(
+                        Router.ANY,
+                        PdApi.V1 + "/debug/pprof/{name}",
+                        absent("profiles are Go's: use jcmd and JFR on this server"));
+        // As PD answers while pd-server.metric-storage names none.
+        Page noStorage =
+                (call, variables) ->
+                        SecondApi.done(
+                                HttpReply.of(
+                                        502,
+                                        Replies.JSON_V2,
+                                        "{\"status\":\"error\",\"errorType\":\"proxy\","
+                                                + "\"error\":\"metric query failed\"}"));
+        for (String name : List.of("query", "query_range")) {
+            router.add("GET", PdApi.V1 + "/metric/" + name, noStorage)
+                    .add("POST", PdApi.V1 + "/metric/" + name, noStorage);
+        }
+        // With replication-mode dr-auto-sync every member writes the file by itself.
+        router.add(
+                "POST",
+                PdApi.V1 + "/admin/persist-file/{name}",
+                (call, variables) ->
+                        SecondApi.done(
+                                variables.get(0).equals("DR_STATE")
+                                        ? HttpReply.of(
+                                                501,
+                                                Replies.TEXT,
+                                                "members of this server keep DR_STATE themselves")
+                                        : HttpReply.of(
+                                                500,
+                                                "text/plain; charset=UTF-8",
+                                                "Invalid file name")));
+        router.add(
+                "GET",
+                HttpApi.DASHBOARD + "/",
+                (call, variables) ->
+                        SecondApi.done(
+                                HttpReply.of(200, Replies.TEXT, "Dashboard is not built.\n")));
+    }
+
+    private static Page absent(String text) {
+        return (call, variables) -> SecondApi.done(HttpReply.of(501, Replies.TEXT, text));
+    }
+}

@@ -1,0 +1,102 @@
+package org.pdtoolkit.server.pd.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.gc.Barrier;
+import org.pdtoolkit.placement.gc.GcRules;
+import org.pdtoolkit.placement.gc.GcState;
+import org.pdtoolkit.server.pd.gc.GcScope;
+import org.pdtoolkit.server.pd.gc.SafePoints;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.GoJson;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+
+/** Who holds garbage collection back, in the words of old clients. Thread: any; never blocks. */
+public final class GcPages implements Pages {
+    private static final String SERVICES = PdApi.V1 + "/gc/safepoint";
+
+    private final PdCluster cluster;
+    private final SafePoints safePoints;
+
+    public GcPages(PdCluster cluster, SafePoints safePoints) {
+        this.cluster = cluster;
+        this.safePoints = safePoints;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", SERVICES, this::services)
+                .add("DELETE", SERVICES + "/{id}", this::delete)
+                .add(
+                        "GET",
+                        SecondApi.ROOT + "/gc/safepoint/{keyspace}",
+                        SecondApi.page(cluster, this::keyspace));
+    }
+
+    private CompletionStage<HttpReply> services(HttpCall call, List<String> variables) {
+        return safePoints
+                .state(GcScope.NO_KEYSPACE, true)
+                .thenApply(scoped -> Replies.json(json -> write(json, scoped.state())))
+                .exceptionally(Replies::failed);
+    }
+
+    private void write(JsonGenerator json, GcState state) throws IOException {
+        List<Barrier> services = new ArrayList<>(state.barriers().values());
+        services.removeIf(barrier -> barrier.id().equals(GcRules.COLLECTOR));
+        services.add(new Barrier(GcRules.COLLECTOR, state.txnSafePoint(), Barrier.NEVER));
+        long now = safePoints.nowMillis();
+        long smallest = state.txnSafePoint();
+        json.writeStartObject();
+        json.writeArrayFieldStart("service_gc_safe_points");
+        for (Barrier service : services) {
+            json.writeStartObject();
+            json.writeStringField("service_id", service.id());
+            json.writeNumberField("expired_at", service.expirySeconds());
+            GoJson.unsignedField(json, "safe_point", service.ts());
+            json.writeEndObject();
+            if (!service.expired(now) && Long.compareUnsigned(service.ts(), smallest) < 0) {
+                smallest = service.ts();
+            }
+        }
+        json.writeEndArray();
+        if (smallest != 0) {
+            GoJson.unsignedField(json, "min_service_gc_safe_point", smallest);
+        }
+        GoJson.unsignedField(json, "gc_safe_point", state.gcSafePoint());
+        json.writeEndObject();
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        return safePoints
+                .removeService(variables.get(0))
+                .thenApply(
+                        done -> Replies.message(200, "Delete service GC safepoint successfully."))
+                .exceptionally(Replies::failed);
+    }
+
+    private CompletionStage<HttpReply> keyspace(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        if (!id.matches("\\d{1,10}") || Long.parseLong(id) > GcScope.NO_KEYSPACE) {
+            return SecondApi.done(SecondApi.message(400, "invalid keyspace ID: " + id));
+        }
+        return safePoints
+                .state(Long.parseLong(id), false)
+                .thenApply(scoped -> SecondApi.json(json -> write(json, id, scoped.state())));
+    }
+
+    private static void write(JsonGenerator json, String keyspace, GcState state)
+            throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("keyspace_id", Long.parseLong(keyspace));
+        GoJson.unsignedField(json, "safe_point", state.gcSafePoint());
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,233 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.observe.Histogram;
+import org.pdtoolkit.server.observe.Histograms;
+import org.pdtoolkit.server.observe.MetricRegistry;
+import org.pdtoolkit.server.pd.access.GuardSettings;
+import org.pdtoolkit.server.pd.access.GuardSettings.Section;
+import org.pdtoolkit.server.pd.access.Limit;
+import org.pdtoolkit.server.pd.access.RequestGuard;
+import org.pdtoolkit.server.pd.settings.BadValue;
+import org.pdtoolkit.server.pd.settings.ConfigEdit;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.BadBody;
+import org.pdtoolkit.server.rest.JsonBody;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+
+/**
+ * Notes requests in the log and limits them, and lets operators set how. All answers are plain
+ * text.
+ *
+ * <p>Source: {@code server/api/service_middleware.go} of PD.
+ */
+public final class GuardPages implements Pages {
+    private static final Logger LOG = LogManager.getLogger(GuardPages.class);
+    private static final String PLAIN = "text/plain; charset=UTF-8";
+    private static final String CALLER = "X-Caller-ID";
+    private static final long FIRST_NANOS = 500_000;
+    private static final int BOUNDS = 13;
+
+    private final PdCluster cluster;
+    private final RequestGuard guard;
+    private final Predicate<String> isCall;
+    private final Histograms times =
+            new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "service", "method");
+
+    /**
+     * @param isCall whether PD has a gRPC call of that name
+     */
+    public GuardPages(
+            PdCluster cluster,
+            RequestGuard guard,
+            Predicate<String> isCall,
+            MetricRegistry metrics) {
+        metrics.histograms(
+                "pd_service_audit_handling_seconds", "Time of HTTP requests to PD's API.", times);
+        this.cluster = cluster;
+        this.guard = guard;
+        this.isCall = isCall;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        String root = "/service-middleware/config";
+        new ClusterRoutes(router.behind(this::guarded), cluster)
+                .always(
+                        "GET",
+                        root,
+                        (call, v) -> SecondApi.done(Replies.tree(200, guard.settings().json())))
+                .always("POST", root, this::configure)
+                .always("POST", root + "/rate-limit", this::limit)
+                .always("POST", root + "/grpc-rate-limit", this::limitCalls);
+    }
+
+    private CompletionStage<HttpReply> guarded(
+            HttpCall call, String route, Supplier<CompletionStage<HttpReply>> page) {
+        String name = RequestNames.of(call.method(), route);
+        if (name == null) {
+            return page.get();
+        }
+        if (guard.settings().audit() && !call.method().equals("GET")) {
+            LOG.info(
+                    "request name={} method={} target={} from={} caller={}",
+                    name,
+                    call.method(),
+                    call.target(),
+                    call.client(),
+                    call.field(CALLER).orElse(""));
+        }
+        Runnable answered = guard.enter(Section.HTTP, name);
+        if (answered == null) {
+            return SecondApi.done(Replies.plain(429, "Too Many Requests\n"));
+        }
+        long began = System.nanoTime();
+        try {
+            return page.get()
+                    .whenComplete(
+                            (reply, failure) -> {
+                                answered.run();
+                                times.of(name, "HTTP").record(System.nanoTime() - began);
+                            });
+        } catch (RuntimeException e) {
+            answered.run();
+            throw e;
+        }
+    }
+
+    private static HttpReply text(int status, String text) {
+        return HttpReply.of(status, PLAIN, text);
+    }
+
+    private static CompletionStage<HttpReply> refused(String text) {
+        return SecondApi.done(text(400, text));
+    }
+
+    private static HttpReply failed(Throwable failure) {
+        return text(500, ClusterRoutes.text(KvException.unwrapped(failure)));
+    }
+
+    private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
+        Map<String, Boolean> switches = new LinkedHashMap<>();
+        boolean empty;
+        try {
+            Map<String, Object> body = JsonBody.object(call);
+            empty = body.isEmpty();
+            for (Map.Entry<String, Object> one : body.entrySet()) {
+                String key = one.getKey();
+                String name = key.substring(key.lastIndexOf('.') + 1);
+                String section = key.contains(".") ? key.substring(0, key.indexOf('.')) : null;
+                if (section != null && !GuardSettings.hasSection(section)) {
+                    return refused("config prefix " + section + " not found");
+                }
+                String known = GuardSettings.sectionOf(name);
+                if (known == null || (section != null && !known.equals(section))) {
+                    return refused("config item " + name + " not found");
+                }
+                if (one.getValue() != null) {
+                    switches.put(name, ConfigEdit.flag(one.getValue()));
+                }
+            }
+        } catch (BadBody | BadValue e) {
+            return refused(e.getMessage());
+        }
+        String done = "The service-middleware config is updated.";
+        if (empty) {
+            return SecondApi.done(text(200, "The input is empty." + done));
+        }
+        return guard.change(
+                        before -> {
+                            GuardSettings after = before;
+                            for (Map.Entry<String, Boolean> one : switches.entrySet()) {
+                                after = after.withSwitch(one.getKey(), one.getValue());
+                            }
+                            return after;
+                        })
+                .thenApply(after -> text(200, done))
+                .exceptionally(GuardPages::failed);
+    }
+
+    private static String text(Map<String, Object> body, String name) {
+        return body.get(name) instanceof String text ? text : "";
+    }
+
+    private CompletionStage<HttpReply> limit(HttpCall call, List<String> variables) {
+        Map<String, Object> body = JsonBody.object(call);
+        if (!(body.get("type") instanceof String type)) {
+            return refused("The type is empty.");
+        }
+        String name;
+        switch (type) {
+            case "label" -> {
+                name = text(body, "label");
+                if (name.isEmpty()) {
+                    return refused("The label is empty.");
+                }
+            }
+            case "path" -> {
+                String path = text(body, "path");
+                if (path.isEmpty()) {
+                    return refused("The path is empty.");
+                }
+                name = RequestNames.of(text(body, "method"), path);
+            }
+            default -> {
+                return refused("The type is invalid.");
+            }
+        }
+        if (name == null || !RequestNames.known(name)) {
+            return refused("There is no label matched.");
+        }
+        if (RequestNames.free(name)) {
+            return refused("This service is in allow list whose config can not be changed.");
+        }
+        return set(Section.HTTP, name, body, "Rate limiter");
+    }
+
+    private CompletionStage<HttpReply> limitCalls(HttpCall call, List<String> variables) {
+        Map<String, Object> body = JsonBody.object(call);
+        String name = text(body, "label");
+        if (name.isEmpty()) {
+            return refused("The label is empty.");
+        }
+        return isCall.test(name)
+                ? set(Section.GRPC, name, body, "gRPC limiter")
+                : refused("There is no label matched.");
+    }
+
+    /** Only what is given changes. */
+    private CompletionStage<HttpReply> set(
+            Section section, String name, Map<String, Object> body, String subject) {
+        Number rate = body.get("qps") instanceof Number number ? number : null;
+        Number atOnce = body.get("concurrency") instanceof Number number ? number : null;
+        if (rate == null && atOnce == null) {
+            return SecondApi.done(text(200, subject + " is not changed."));
+        }
+        return guard.change(
+                        before -> {
+                            Limit limit = before.limits(section).of(name);
+                            limit = rate == null ? limit : limit.withRate(rate.doubleValue());
+                            limit = atOnce == null ? limit : limit.withAtOnce(atOnce.longValue());
+                            return before.with(section, before.limits(section).with(name, limit));
+                        })
+                .thenApply(
+                        after -> {
+                            boolean gone = after.limits(section).of(name).none();
+                            return text(200, subject + (gone ? " is deleted." : " is updated."));
+                        })
+                .exceptionally(GuardPages::failed);
+    }
+}

@@ -1,0 +1,226 @@
+package org.pdtoolkit.server.pd.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.server.pd.keyspace.Keyspaces;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.GoJson;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Query;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * Keyspaces below {@code /pd/api/v2}. Only here can they be created.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class KeyspacePages implements Pages {
+    private static final String KEYSPACES = SecondApi.ROOT + "/keyspaces";
+    private static final String OWN_GC = "gc_management_type";
+    private static final String OWN_GC_YES = "keyspace_level";
+    private static final String BOUND_TYPE = "region_bound_type";
+    private static final String CREATE = "CreateKeyspaceParams";
+    private static final String CREATE_BY_ID = "CreateKeyspaceByIDParams";
+    private static final String UPDATE = "UpdateConfigParams";
+
+    private final PdCluster cluster;
+    private final Keyspaces keyspaces;
+
+    public KeyspacePages(PdCluster cluster, Keyspaces keyspaces) {
+        this.cluster = cluster;
+        this.keyspaces = keyspaces;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("POST", KEYSPACES, SecondApi.page(cluster, this::create))
+                .add("POST", KEYSPACES + "/id", SecondApi.page(cluster, this::createWithId))
+                .add("GET", KEYSPACES, SecondApi.page(cluster, this::list))
+                .add("GET", KEYSPACES + "/id/{id}", SecondApi.page(cluster, this::byId))
+                .add("GET", KEYSPACES + "/{name}", SecondApi.page(cluster, this::named))
+                .add(
+                        "PATCH",
+                        KEYSPACES + "/{name}/config",
+                        SecondApi.page(cluster, this::configure))
+                .add("PUT", KEYSPACES + "/{name}/state", SecondApi.page(cluster, this::move));
+    }
+
+    private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {
+        Map<?, ?> body = SecondApi.body(call, CREATE);
+        return shown(
+                keyspaces.create(
+                        OptionalLong.empty(),
+                        SecondApi.text(body, "name", CREATE),
+                        settings(body, CREATE)));
+    }
+
+    private CompletionStage<HttpReply> createWithId(HttpCall call, List<String> variables) {
+        Map<?, ?> body = SecondApi.body(call, CREATE_BY_ID);
+        OptionalLong id = SecondApi.id(body, "id", CREATE_BY_ID);
+        if (id.isEmpty()) {
+            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "id");
+        }
+        String name = SecondApi.text(body, "name", CREATE_BY_ID);
+        if (name.isEmpty()) {
+            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "name");
+        }
+        return shown(keyspaces.create(id, name, settings(body, CREATE_BY_ID)));
+    }
+
+    private static Map<String, String> settings(Map<?, ?> body, String type) {
+        Map<String, String> settings = new TreeMap<>();
+        SecondApi.texts(body, "config", type)
+                .forEach((name, value) -> settings.put(name, value.orElse("")));
+        return settings;
+    }
+
+    private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
+        long from = number(call, "page_token", "ParseUint");
+        long limit = number(call, "limit", "ParseInt");
+        if (from > KeyspaceDirectory.ID_MAX) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_SCAN,
+                    Long.toString(from),
+                    Long.toString(KeyspaceDirectory.ID_MAX));
+        }
+        // One more than asked for, if there is one, begins the next page.
+        int asked = limit == 0 ? 0 : (int) Math.min(limit + 1, Integer.MAX_VALUE);
+        List<KeyspaceMeta> found = keyspaces.directory().from(from, asked);
+        boolean more = asked > 0 && found.size() == asked;
+        List<KeyspaceMeta> page = more ? found.subList(0, asked - 1) : found;
+        String next = more ? Integer.toString(found.get(asked - 1).getId()) : "";
+        return SecondApi.done(
+                SecondApi.json(
+                        json -> {
+                            json.writeStartObject();
+                            if (found.isEmpty()) {
+                                json.writeNullField("keyspaces");
+                            } else {
+                                json.writeArrayFieldStart("keyspaces");
+                                for (KeyspaceMeta keyspace : page) {
+                                    write(json, keyspace);
+                                }
+                                json.writeEndArray();
+                            }
+                            json.writeStringField("next_page_token", next);
+                            json.writeEndObject();
+                        }));
+    }
+
+    /**
+     * @param parser of the original, which its refusal names
+     */
+    private static long number(HttpCall call, String name, String parser) {
+        List<String> values = Query.values(call, name);
+        String text = values.isEmpty() ? "" : values.get(0);
+        if (text.isEmpty()) {
+            return 0;
+        }
+        if (parser.equals("ParseInt") && text.matches("-\\d{1,18}")) {
+            // Less than none is no limit either.
+            return 0;
+        }
+        if (!text.matches("\\d{1,10}")) {
+            throw new Refusal(DataErrors.NUMBER_NOT_READ, parser, text);
+        }
+        return Long.parseLong(text);
+    }
+
+    private static CompletionStage<HttpReply> found(Optional<KeyspaceMeta> keyspace) {
+        return SecondApi.done(
+                shown(keyspace.orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND))));
+    }
+
+    private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
+        if (!variables.get(0).matches("\\d{1,18}")) {
+            return SecondApi.done(SecondApi.message(500, "invalid keyspace id"));
+        }
+        return found(keyspaces.directory().get(Long.parseLong(variables.get(0))));
+    }
+
+    private CompletionStage<HttpReply> named(HttpCall call, List<String> variables) {
+        Optional<KeyspaceMeta> keyspace = keyspaces.directory().named(variables.get(0));
+        if (keyspace.isPresent() && Query.values(call, "force_refresh_group_id").contains("true")) {
+            // Groups of keyspaces exist where timestamps come from a service of their own.
+            return SecondApi.done(
+                    SecondApi.message(500, "keyspace group manager is not initialized"));
+        }
+        return found(keyspace);
+    }
+
+    private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
+        Map<?, ?> body = SecondApi.body(call, UPDATE);
+        Map<String, Optional<String>> changes = SecondApi.texts(body, "config", UPDATE);
+        if (changes.getOrDefault(OWN_GC, Optional.empty()).filter(OWN_GC_YES::equals).isPresent()) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
+        }
+        if (changes.containsKey(BOUND_TYPE)) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
+        }
+        return shown(
+                keyspaces.configure(
+                        variables.get(0), changes, SecondApi.texts(body, "preconditions", UPDATE)));
+    }
+
+    private CompletionStage<HttpReply> move(HttpCall call, List<String> variables) {
+        String wanted =
+                SecondApi.text(
+                                SecondApi.body(call, "UpdateStateParam"),
+                                "state",
+                                "UpdateStateParam")
+                        .toUpperCase(Locale.ROOT);
+        for (KeyspaceState state : KeyspaceState.values()) {
+            if (state != KeyspaceState.UNRECOGNIZED && state.name().equals(wanted)) {
+                return shown(keyspaces.move(variables.get(0), state));
+            }
+        }
+        return SecondApi.done(HttpReply.of(400, Replies.JSON_V2, "{}"));
+    }
+
+    private static CompletionStage<HttpReply> shown(CompletableFuture<KeyspaceMeta> keyspace) {
+        return keyspace.thenApply(KeyspacePages::shown);
+    }
+
+    private static HttpReply shown(KeyspaceMeta keyspace) {
+        return SecondApi.json(json -> write(json, keyspace));
+    }
+
+    private static void write(JsonGenerator json, KeyspaceMeta keyspace) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("id", Integer.toUnsignedLong(keyspace.getId()));
+        GoJson.optionalField(json, "name", keyspace.getName());
+        json.writeStringField("state", keyspace.getState().name());
+        if (keyspace.getCreatedAt() != 0) {
+            json.writeNumberField("created_at", keyspace.getCreatedAt());
+        }
+        if (keyspace.getStateChangedAt() != 0) {
+            json.writeNumberField("state_changed_at", keyspace.getStateChangedAt());
+        }
+        if (keyspace.getConfigCount() > 0) {
+            json.writeObjectFieldStart("config");
+            for (Map.Entry<String, String> setting :
+                    new TreeMap<>(keyspace.getConfigMap()).entrySet()) {
+                json.writeStringField(setting.getKey(), setting.getValue());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,197 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.server.port.EndToEndFields;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpField;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.port.Outbound;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.wire.ErrorCatalogue;
+
+/**
+ * Answers on a follower by asking the leader: the follower copies the answer back and never sends
+ * its client elsewhere.
+ *
+ * <p>Without a known leader the first API waits, since the next leader is usually a moment away;
+ * the second answers at once. A request that another member passed on is not passed on again.
+ *
+ * <p>Thread: any; never blocks.
+ */
+final class LeaderProxy {
+    private static final String REDIRECTOR = "PD-Redirector";
+    private static final long FIRST_WAIT_MILLIS = 100;
+    private static final long WAIT_MILLIS_MAX = 3_000;
+
+    /** Of the request, written anew by the client library or here. */
+    private static final Set<String> REQUEST_ANEW =
+            Set.of(
+                    "accept-encoding",
+                    "content-length",
+                    "expect",
+                    "host",
+                    "x-forwarded-for",
+                    "x-forwarded-port");
+
+    /** Of the answer, written anew by this node. */
+    private static final Set<String> ANSWER_ANEW =
+            Set.of(
+                    "access-control-allow-headers",
+                    "access-control-allow-methods",
+                    "access-control-allow-origin",
+                    "content-encoding",
+                    "content-length",
+                    "date");
+
+    private final PdLeadership leadership;
+    private final MemberClient client;
+    private final String ownName;
+    private final ScheduledExecutorService timer;
+
+    LeaderProxy(
+            PdLeadership leadership,
+            MemberClient client,
+            String ownName,
+            ScheduledExecutorService timer) {
+        this.leadership = leadership;
+        this.client = client;
+        this.ownName = ownName;
+        this.timer = timer;
+    }
+
+    /**
+     * @param local answers here, in case this node becomes the leader while it waits
+     */
+    CompletionStage<HttpReply> forward(
+            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
+        if (call.field(REDIRECTOR).isPresent()) {
+            return done(Replies.early(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
+        }
+        CompletableFuture<HttpReply> answer = new CompletableFuture<>();
+        attempt(call, v2, local, answer, FIRST_WAIT_MILLIS, 0);
+        return answer;
+    }
+
+    private void attempt(
+            HttpCall call,
+            boolean v2,
+            Supplier<CompletionStage<HttpReply>> local,
+            CompletableFuture<HttpReply> answer,
+            long waitMillis,
+            long waitedMillis) {
+        if (leadership.serving()) {
+            complete(answer, local.get());
+            return;
+        }
+        Optional<Member> leader =
+                leadership.leader().filter(member -> !member.clientUrls().isEmpty());
+        if (leader.isPresent()) {
+            complete(answer, send(call, leader.get().clientUrls(), 0));
+        } else if (v2) {
+            answer.complete(Replies.early(true, ErrorCatalogue.LEADER_NIL));
+        } else if (waitedMillis >= WAIT_MILLIS_MAX) {
+            answer.complete(Replies.early(false, ErrorCatalogue.REDIRECT_NO_LEADER));
+        } else {
+            long pause = Math.min(waitMillis, WAIT_MILLIS_MAX - waitedMillis);
+            timer.schedule(
+                    () -> attempt(call, v2, local, answer, pause * 2, waitedMillis + pause),
+                    pause,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static void complete(
+            CompletableFuture<HttpReply> answer, CompletionStage<HttpReply> with) {
+        with.whenComplete(
+                (reply, failure) -> {
+                    if (failure == null) {
+                        answer.complete(reply);
+                    } else {
+                        answer.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {
+        if (next == urls.size()) {
+            return done(Replies.early(false, ErrorCatalogue.REDIRECT_FAILED));
+        }
+        HttpRequest.Builder request;
+        try {
+            request = request(call, urls.get(next));
+        } catch (IllegalArgumentException unusable) {
+            return send(call, urls, next + 1);
+        }
+        return client.send(request)
+                .handle(
+                        (response, failure) ->
+                                failure == null ? done(copy(response)) : send(call, urls, next + 1))
+                .thenCompose(reply -> reply);
+    }
+
+    private HttpRequest.Builder request(HttpCall call, String url) {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(Outbound.http(url + legal(call.target())))
+                        .method(
+                                call.method(),
+                                call.body().length == 0
+                                        ? HttpRequest.BodyPublishers.noBody()
+                                        : HttpRequest.BodyPublishers.ofByteArray(call.body()));
+        for (HttpField field : EndToEndFields.of(call.fields(), REQUEST_ANEW)) {
+            request.header(field.name(), field.value());
+        }
+        if (call.client().getAddress() != null) {
+            request.header("X-Forwarded-For", call.client().getAddress().getHostAddress());
+        }
+        return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
+                .header(REDIRECTOR, ownName);
+    }
+
+    private static HttpReply copy(HttpResponse<byte[]> response) {
+        List<HttpField> fields = new ArrayList<>();
+        response.headers()
+                .map()
+                .forEach(
+                        (name, values) -> {
+                            if (!name.startsWith(":")) {
+                                values.forEach(value -> fields.add(new HttpField(name, value)));
+                            }
+                        });
+        return new HttpReply(
+                response.statusCode(), EndToEndFields.of(fields, ANSWER_ANEW), response.body());
+    }
+
+    /** Encodes what {@link URI} refuses and clients send nevertheless. */
+    static String legal(String target) {
+        StringBuilder out = new StringBuilder(target.length());
+        for (byte signed : target.getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) (signed & 0xff);
+            boolean keep = c > ' ' && c < 0x7f && "\"<>\\^`{|}[]".indexOf(c) < 0;
+            if (keep) {
+                out.append(c);
+            } else {
+                out.append('%').append(HexFormat.of().withUpperCase().toHexDigits(signed));
+            }
+        }
+        return out.toString();
+    }
+
+    private static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+}

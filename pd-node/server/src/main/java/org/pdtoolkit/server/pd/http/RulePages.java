@@ -1,0 +1,315 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.cluster.RuleForm;
+import org.pdtoolkit.server.pd.cluster.RuleRequests;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.GoNumbers;
+import org.pdtoolkit.server.rest.HexText;
+import org.pdtoolkit.server.rest.JsonBody;
+import org.pdtoolkit.server.rest.Page;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.PathText;
+import org.pdtoolkit.server.rest.Query;
+import org.pdtoolkit.server.rest.RegexpText;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Placement rules, alone, by group and as bundles of a group with its rules. */
+public final class RulePages implements Pages {
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final RuleRequests requests;
+
+    public RulePages(PdCluster founded, PdScheduling cluster, RuleRequests requests) {
+        this.founded = founded;
+        this.cluster = cluster;
+        this.requests = requests;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded)
+                .add("GET", "/config/rules", (call, v) -> shown(rules -> rules(rules.all())))
+                .add("POST", "/config/rules", ruled(this::setAll))
+                .add("POST", "/config/rules/batch", ruled(this::batch))
+                .add("GET", "/config/rules/group/{group}", this::ofGroup)
+                .add("GET", "/config/rules/region/{region}", this::ofRegion)
+                .add("GET", "/config/rules/region/{region}/detail", this::fit)
+                .add("GET", "/config/rules/key/{key}", this::ofKey)
+                .add("GET", "/config/rule/{group}/{id}", this::one)
+                .add("POST", "/config/rule", ruled(this::set))
+                .add("DELETE", "/config/rule/{group}/{id}", this::delete)
+                .add("GET", "/config/rule_groups", (call, v) -> shown(RulePages::groups))
+                .add("GET", "/config/rule_group/{id}", this::group)
+                .add("POST", "/config/rule_group", ruled(this::setGroup))
+                .add("DELETE", "/config/rule_group/{id}", this::deleteGroup)
+                .add("GET", "/config/placement-rule", (call, v) -> shown(RulePages::bundles))
+                .add("POST", "/config/placement-rule", ruled(this::setBundles))
+                .add("GET", "/config/placement-rule/{group}", this::bundle)
+                .add("POST", "/config/placement-rule/{group}", ruled(this::setBundle))
+                .add("DELETE", "/config/placement-rule/{group}", ruled(this::deleteBundles));
+    }
+
+    /** A page that looks at the request only where placement rules are on. */
+    private Page ruled(Page page) {
+        return (call, variables) ->
+                ask(state -> true).thenCompose(on -> page.answer(call, variables));
+    }
+
+    private <T> CompletionStage<T> ask(Function<Scheduling, T> question) {
+        return cluster.ask(
+                state -> {
+                    requireRules(state);
+                    return question.apply(state);
+                });
+    }
+
+    private static void requireRules(Scheduling state) {
+        if (!state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new Refusal(RequestErrors.RULES_DISABLED);
+        }
+    }
+
+    private CompletionStage<HttpReply> shown(Function<RuleSet, Object> view) {
+        return ask(state -> view.apply(state.cluster().rules()))
+                .thenApply(shown -> Replies.tree(200, shown));
+    }
+
+    private CompletionStage<HttpReply> changed(
+            Function<Scheduling, Change<Void>> decision, String answer) {
+        return cluster.change(
+                        state -> {
+                            requireRules(state);
+                            return decision.apply(state);
+                        })
+                .thenApply(done -> Replies.message(200, answer));
+    }
+
+    private static Object rules(List<Rule> rules) {
+        return rules.stream().map(RuleForm::toJson).toList();
+    }
+
+    private static Object groups(RuleSet rules) {
+        return rules.groups().stream().map(RuleForm::toJson).toList();
+    }
+
+    private static Map<String, Object> bundle(RuleSet rules, RuleGroup group) {
+        List<Rule> own = rules.ofGroup(group.id());
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("group_id", group.id());
+        json.put("group_index", (long) group.index());
+        json.put("group_override", group.override());
+        json.put("rules", own.isEmpty() ? null : rules(own));
+        return json;
+    }
+
+    private static Object bundles(RuleSet rules) {
+        return rules.groups().stream().map(group -> bundle(rules, group)).toList();
+    }
+
+    private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> rules =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []*placement.Rule"),
+                        RuleBodies::rule);
+        return changed(state -> requests.set(state, rules), "Update rules successfully.");
+    }
+
+    private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
+        Map<?, ?> rule = RuleBodies.rule(JsonBody.value(call));
+        return changed(state -> requests.set(state, List.of(rule)), "Update rule successfully.");
+    }
+
+    private CompletionStage<HttpReply> batch(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> operations =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []placement.RuleOp"),
+                        RuleBodies::rule);
+        return changed(
+                state -> requests.batch(state, operations), "Batch operations successfully.");
+    }
+
+    private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
+        return shown(
+                rules -> {
+                    List<Rule> own = rules.ofGroup(variables.get(0));
+                    return own.isEmpty() ? null : rules(own);
+                });
+    }
+
+    private static Region region(Scheduling state, String text) {
+        long id;
+        try {
+            id = GoNumbers.id(text);
+        } catch (Refusal e) {
+            throw new Refusal(RequestErrors.REGION_ID);
+        }
+        Region region = state.cluster().regions().get(id);
+        if (region == null) {
+            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
+        }
+        return region;
+    }
+
+    private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {
+        return ask(state -> state.cluster().rules().of(region(state, variables.get(0))))
+                .thenApply(rules -> Replies.tree(200, rules.isEmpty() ? null : rules(rules)));
+    }
+
+    private CompletionStage<HttpReply> fit(HttpCall call, List<String> variables) {
+        return ask(state -> json(Replicas.fit(state.cluster(), region(state, variables.get(0)))))
+                .thenApply(fit -> Replies.tree(200, fit));
+    }
+
+    private static Map<String, Object> json(RegionFit fit) {
+        List<Object> fits = new ArrayList<>();
+        for (RegionFit.RuleFit one : fit.rules()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("rule", RuleForm.toJson(one.rule()));
+            json.put("peers", peers(one.peers()));
+            json.put("peers-different-role", peers(one.otherRole()));
+            json.put("isolation-score", one.isolation());
+            json.put("witness-score", (long) one.witnesses());
+            fits.add(json);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("rule-fits", fits);
+        json.put("orphan-peers", peers(fit.orphans()));
+        return json;
+    }
+
+    private static Object peers(List<Peer> peers) {
+        return peers.isEmpty() ? null : peers.stream().map(RegionJson::plainPeer).toList();
+    }
+
+    private CompletionStage<HttpReply> ofKey(HttpCall call, List<String> variables) {
+        String text = variables.get(0);
+        Bytes key;
+        try {
+            key = Bytes.wrap(HexFormat.of().parseHex(text));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(RequestErrors.REGION_KEY, HexText.problem(text));
+        }
+        return shown(rules -> rules(rules.at(key)));
+    }
+
+    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+        return shown(
+                rules -> {
+                    Rule rule = rules.get(variables.get(0), variables.get(1));
+                    if (rule == null) {
+                        throw new Refusal(RequestErrors.RULE_UNKNOWN);
+                    }
+                    return RuleForm.toJson(rule);
+                });
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        return changed(
+                state ->
+                        requests.change(
+                                state, change -> change.delete(variables.get(0), variables.get(1))),
+                "Delete rule successfully.");
+    }
+
+    private CompletionStage<HttpReply> group(HttpCall call, List<String> variables) {
+        return ask(state -> {
+                    RuleGroup group = state.cluster().rules().group(variables.get(0));
+                    return group == null
+                            ? Replies.tree(404, null)
+                            : Replies.tree(200, RuleForm.toJson(group));
+                })
+                .thenApply(reply -> reply);
+    }
+
+    private CompletionStage<HttpReply> setGroup(HttpCall call, List<String> variables) {
+        RuleGroup group = RuleForm.group(RuleBodies.group(JsonBody.value(call)));
+        return changed(
+                state -> requests.change(state, change -> change.setGroup(group)),
+                "Update rule group successfully.");
+    }
+
+    private CompletionStage<HttpReply> deleteGroup(HttpCall call, List<String> variables) {
+        return changed(
+                state -> requests.change(state, change -> change.deleteGroup(variables.get(0))),
+                "Delete rule group successfully.");
+    }
+
+    private CompletionStage<HttpReply> setBundles(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> bundles =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []placement.GroupBundle"),
+                        RuleBodies::bundle);
+        boolean only = !Query.has(call, "partial");
+        return changed(
+                state -> requests.setBundles(state, bundles, only),
+                "Update rules and groups successfully.");
+    }
+
+    private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        return shown(
+                rules -> {
+                    RuleGroup group = rules.group(id);
+                    return bundle(rules, group == null ? RuleGroup.plain(id) : group);
+                });
+    }
+
+    private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        Map<String, Object> bundle = new LinkedHashMap<>();
+        RuleBodies.bundle(JsonBody.value(call))
+                .forEach((name, value) -> bundle.put((String) name, value));
+        Object named = bundle.get("group_id");
+        if (named == null || named.equals("")) {
+            bundle.put("group_id", id);
+        } else if (!named.equals(id)) {
+            throw new Refusal(RequestErrors.RULE_GROUP_DIFFERS, named, id);
+        }
+        return changed(
+                state -> requests.setBundles(state, List.of(bundle), false),
+                "Update group and rules successfully.");
+    }
+
+    private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
+        String id = PathText.decoded(variables.get(0));
+        Predicate<String> which = id::equals;
+        if (Query.has(call, "regexp")) {
+            try {
+                which = Pattern.compile(id).asPredicate();
+            } catch (PatternSyntaxException e) {
+                throw new Refusal(RequestErrors.REGEXP, RegexpText.of(id, e));
+            }
+        }
+        Predicate<String> groups = which;
+        return changed(
+                state -> requests.change(state, change -> change.deleteBundles(groups)),
+                "Delete group and rules successfully.");
+    }
+}

@@ -1,0 +1,139 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.Page;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Query;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.ErrorCatalogue;
+
+/**
+ * Pages that only do something where parts of PD run as services of their own. Here they answer as
+ * a PD does that runs in one process, which is what clients ask them to find out.
+ */
+public final class ServicePages implements Pages {
+    private static final String SERVICES = SecondApi.ROOT + "/ms";
+    private static final String GROUPS = SecondApi.ROOT + "/tso/keyspace-groups";
+    private static final String SPLIT = "SplitKeyspaceGroupByIDParams";
+    private static final String MERGE = "MergeKeyspaceGroupsParams";
+    private static final long GROUP_MAX = 4_096;
+
+    private final PdCluster cluster;
+
+    public ServicePages(PdCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        Page none = (call, variables) -> refused(404, "not support microservice");
+        router.add("GET", SERVICES + "/members/{service}", none)
+                .add("GET", SERVICES + "/primary/{service}", none)
+                .add("POST", SERVICES + "/tso/primary/evict", none)
+                .add("GET", GROUPS, page(ServicePages::list))
+                .add("POST", GROUPS, page((call, variables) -> noGroups()))
+                .add("GET", GROUPS + "/{id}", group())
+                .add("DELETE", GROUPS + "/{id}", group())
+                .add("PATCH", GROUPS + "/{id}", group())
+                .add("PATCH", GROUPS + "/{id}/{node}", group())
+                // The address of a node may come with its slashes.
+                .add("PATCH", GROUPS + "/{id}/{scheme}/{nothing}/{node}", group())
+                .add("POST", GROUPS + "/{id}/alloc", group())
+                .add("POST", GROUPS + "/{id}/split", page(this::split))
+                .add("DELETE", GROUPS + "/{id}/split", group())
+                .add("POST", GROUPS + "/{id}/merge", page(this::merge))
+                .add("DELETE", GROUPS + "/{id}/merge", group())
+                .add("DELETE", GROUPS + "/{id}/keyspaces", group());
+    }
+
+    private static CompletionStage<HttpReply> refused(int status, String text) {
+        return SecondApi.done(SecondApi.message(status, text));
+    }
+
+    private static CompletionStage<HttpReply> noGroups() {
+        return refused(500, "keyspace group manager is not initialized");
+    }
+
+    private static CompletionStage<HttpReply> badId() {
+        return refused(400, "invalid keyspace group id");
+    }
+
+    private static boolean isGroup(Object id) {
+        return id == null || (id instanceof Long number && number >= 0 && number <= GROUP_MAX);
+    }
+
+    /** None of these pages works before the cluster is bootstrapped. */
+    private Page page(Page page) {
+        return (call, variables) ->
+                SecondApi.answer(
+                        () -> {
+                            if (!cluster.bootstrapped()) {
+                                throw new Refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+                            }
+                            boolean valid =
+                                    variables.isEmpty()
+                                            || (variables.get(0).matches("\\d{1,18}")
+                                                    && isGroup(Long.valueOf(variables.get(0))));
+                            return valid ? page.answer(call, variables) : badId();
+                        });
+    }
+
+    private static CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
+        for (String name : List.of("page_token", "limit")) {
+            String number = Query.first(call, name);
+            if (!number.matches("\\d*")) {
+                throw new Refusal(
+                        DataErrors.NUMBER_NOT_READ,
+                        name.equals("limit") ? "ParseInt" : "ParseUint",
+                        number);
+            }
+        }
+        return noGroups();
+    }
+
+    private Page group() {
+        return page((call, variables) -> noGroups());
+    }
+
+    private CompletionStage<HttpReply> split(HttpCall call, List<String> variables) {
+        Map<?, ?> body = SecondApi.body(call, SPLIT);
+        if (!isGroup(body.get("new-id"))) {
+            return badId();
+        }
+        long start = number(body, "start-keyspace-id");
+        long end = number(body, "end-keyspace-id");
+        if (isEmpty(body, "keyspaces") && start == 0 && end == 0) {
+            return refused(400, "invalid empty keyspaces");
+        }
+        return start > end ? refused(400, "invalid start/end keyspace id") : noGroups();
+    }
+
+    private static long number(Map<?, ?> body, String name) {
+        return body.get(name) instanceof Number number ? number.longValue() : 0;
+    }
+
+    private static boolean isEmpty(Map<?, ?> body, String name) {
+        return !(body.get(name) instanceof List<?> list) || list.isEmpty();
+    }
+
+    private CompletionStage<HttpReply> merge(HttpCall call, List<String> variables) {
+        Map<?, ?> body = SecondApi.body(call, MERGE);
+        boolean all = Boolean.TRUE.equals(body.get("merge-all-into-default"));
+        if (all != isEmpty(body, "merge-list")) {
+            return refused(
+                    400,
+                    all
+                            ? "non-empty merge list when merge all into default"
+                            : "invalid empty merge list");
+        }
+        return noGroups();
+    }
+}

@@ -1,0 +1,41 @@
+package org.pdtoolkit.server.pd.keyspace;
+
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.SettingForm;
+
+/**
+ * The cluster's settings that keyspaces are created by.
+ *
+ * @param waits whether a new keyspace is there only when regions have been split at its ends
+ * @param timeoutMillis how long that may take
+ * @param intervalMillis how often it is looked at
+ * @param kind of the keys that count
+ */
+record KeyspaceSettings(
+        boolean waits, long timeoutMillis, long intervalMillis, KeyspaceBounds.Kind kind) {
+    private static final String SECTION = "keyspace";
+    private static final long TIMEOUT_MILLIS = 30_000;
+    private static final long INTERVAL_MILLIS = 50;
+
+    static KeyspaceSettings of(Records records) {
+        ConfigDocument config = ConfigDocument.of(records);
+        return new KeyspaceSettings(
+                !Boolean.FALSE.equals(config.get(SECTION, "wait-region-split")),
+                millis(config.get(SECTION, "wait-region-split-timeout"), TIMEOUT_MILLIS),
+                Math.max(
+                        1,
+                        millis(
+                                config.get(SECTION, "check-region-split-interval"),
+                                INTERVAL_MILLIS)),
+                KeyspaceBounds.Kind.named(String.valueOf(config.get("pd-server", "key-type"))));
+    }
+
+    private static long millis(Object value, long standard) {
+        try {
+            return value instanceof String text ? SettingForm.millis(text) : standard;
+        } catch (IllegalArgumentException e) {
+            return standard;
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package org.pdtoolkit.server.pd.keyspace;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * Creates and changes keyspaces. With a keyspace comes a label rule over its keys, so that no
+ * region holds keys of two; who creates one may have to wait until regions are split there.
+ *
+ * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future, as do failures of
+ * placement.
+ */
+public final class Keyspaces {
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private final PdScheduling cluster;
+    private final KeyspaceDirectory directory;
+    private final LongSupplier wallMillis;
+    private final ScheduledExecutorService timer;
+
+    /**
+     * @param wallMillis unix time
+     * @param timer for the wait; its tasks are short
+     */
+    public Keyspaces(
+            PdScheduling cluster,
+            KeyspaceDirectory directory,
+            LongSupplier wallMillis,
+            ScheduledExecutorService timer) {
+        this.cluster = cluster;
+        this.directory = directory;
+        this.wallMillis = wallMillis;
+        this.timer = timer;
+    }
+
+    /** The keyspaces as they are now. */
+    public KeyspaceDirectory directory() {
+        return directory;
+    }
+
+    private long unixSeconds() {
+        return wallMillis.getAsLong() / MILLIS_PER_SECOND;
+    }
+
+    /**
+     * Creates a keyspace.
+     *
+     * @param wanted an id; empty for the next one
+     */
+    public CompletableFuture<KeyspaceMeta> create(
+            OptionalLong wanted, String name, Map<String, String> settings) {
+        KeyspaceRules.checkName(name);
+        return cluster.change(
+                        state -> {
+                            Records records = cluster.records();
+                            long last = KeyspaceRecords.lastId(records);
+                            long id = wanted.orElse(last + 1);
+                            if (directory.named(name).isPresent()
+                                    || directory.get(id).isPresent()) {
+                                throw new Refusal(DataErrors.KEYSPACE_EXISTS);
+                            }
+                            KeyspaceRules.checkId(id);
+                            KeyspaceSettings rules = KeyspaceSettings.of(records);
+                            Change.Writes writes = new Change.Writes();
+                            MetaServiceGroups groups = MetaServiceGroups.of(records);
+                            KeyspaceMeta keyspace =
+                                    groups.assigned(
+                                            KeyspaceRules.created(
+                                                    id,
+                                                    name,
+                                                    rules.waits()
+                                                            ? KeyspaceState.DISABLED
+                                                            : KeyspaceState.ENABLED,
+                                                    settings,
+                                                    unixSeconds()),
+                                            writes);
+                            if (wanted.isEmpty()) {
+                                writes.put(KeyspaceRecords.LAST_ID, Bytes.ofLong(id));
+                            }
+                            KeyspaceRecords.stored(keyspace, rules.kind()).forEach(writes::put);
+                            return writes.answer(groups.shown(keyspace));
+                        })
+                .thenCompose(
+                        keyspace ->
+                                keyspace.getState() == KeyspaceState.ENABLED
+                                        ? CompletableFuture.completedFuture(keyspace)
+                                        : enabledWhenSplit(keyspace));
+    }
+
+    private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {
+        KeyspaceSettings rules = KeyspaceSettings.of(cluster.records());
+        CompletableFuture<Boolean> split = new CompletableFuture<>();
+        long id = keyspace.getId();
+        Wait wait = new Wait(id, rules, System.nanoTime(), split);
+        wait.look();
+        return split.thenCompose(
+                done ->
+                        done
+                                ? changed(
+                                        () -> directory.get(id),
+                                        found ->
+                                                KeyspaceRules.moved(
+                                                        found,
+                                                        KeyspaceState.ENABLED_VALUE,
+                                                        keyspace.getCreatedAt()))
+                                : removed(keyspace));
+    }
+
+    /** Looks again and again whether regions begin at the ends of a keyspace. */
+    private final class Wait {
+        private final long id;
+        private final KeyspaceSettings rules;
+        private final long sinceNanos;
+        private final CompletableFuture<Boolean> split;
+
+        Wait(long id, KeyspaceSettings rules, long sinceNanos, CompletableFuture<Boolean> split) {
+            this.id = id;
+            this.rules = rules;
+            this.sinceNanos = sinceNanos;
+            this.split = split;
+        }
+
+        void look() {
+            if (KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()))) {
+                split.complete(true);
+            } else if (System.nanoTime() - sinceNanos
+                    > TimeUnit.MILLISECONDS.toNanos(rules.timeoutMillis())) {
+                split.complete(false);
+            } else {
+                timer.schedule(this::look, rules.intervalMillis(), TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {
+        long id = keyspace.getId();
+        return cluster.change(
+                        state -> {
+                            Change.Writes writes = new Change.Writes();
+                            MetaServiceGroups.of(cluster.records()).moved(keyspace, null, writes);
+                            return writes.delete(KeyspaceRecords.meta(id))
+                                    .delete(KeyspaceRecords.IDS + keyspace.getName())
+                                    .delete(KeyspaceBounds.rulePath(id))
+                                    .answer(keyspace);
+                        })
+                .thenApply(
+                        done -> {
+                            throw new Refusal(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
+                        });
+    }
+
+    /**
+     * Moves a keyspace into another state.
+     *
+     * @param to number of a {@link KeyspaceState}
+     */
+    public CompletableFuture<KeyspaceMeta> move(long id, int to) {
+        if (id == KeyspaceRules.DEFAULT_ID) {
+            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+        }
+        return changed(
+                () -> directory.get(id), found -> KeyspaceRules.moved(found, to, unixSeconds()));
+    }
+
+    public CompletableFuture<KeyspaceMeta> move(String name, KeyspaceState to) {
+        if (name.equals(KeyspaceRules.DEFAULT_NAME)) {
+            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+        }
+        return changed(
+                () -> directory.named(name),
+                found -> KeyspaceRules.moved(found, to.getNumber(), unixSeconds()));
+    }
+
+    /**
+     * Changes settings.
+     *
+     * @param changes values by name; an empty one removes the setting
+     * @param expected what settings have to be now; an empty one has to be absent
+     */
+    public CompletableFuture<KeyspaceMeta> configure(
+            String name,
+            Map<String, Optional<String>> changes,
+            Map<String, Optional<String>> expected) {
+        return changed(
+                () -> directory.named(name),
+                found -> KeyspaceRules.configured(found, changes, expected));
+    }
+
+    /** Written even when it stays as it is: who watches keyspaces is told of every request. */
+    private CompletableFuture<KeyspaceMeta> changed(
+            Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
+        if (find.get().isEmpty()) {
+            // Also before the cluster is bootstrapped, when nothing can be changed.
+            throw new Refusal(DataErrors.KEYSPACE_NOT_FOUND);
+        }
+        return cluster.change(
+                state -> {
+                    KeyspaceMeta before =
+                            find.get()
+                                    .orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
+                    KeyspaceMeta after = MetaServiceGroups.stored(rule.apply(before));
+                    Change.Writes writes = new Change.Writes();
+                    MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
+                    groups.moved(before, after, writes);
+                    return writes.put(
+                                    KeyspaceRecords.meta(after.getId()),
+                                    Bytes.wrap(after.toByteArray()))
+                            .answer(groups.shown(after));
+                });
+    }
+
+    /** Whether regions have been split at the ends of a keyspace. */
+    public boolean split(KeyspaceMeta keyspace) {
+        String kind = keyspace.getConfigMap().get(KeyspaceDirectory.BOUND_TYPE);
+        return KeyspaceBounds.cut(
+                cluster.regions(),
+                KeyspaceBounds.of(
+                        keyspace.getId(),
+                        kind == null
+                                ? KeyspaceSettings.of(cluster.records()).kind()
+                                : KeyspaceBounds.Kind.named(kind)));
+    }
+}

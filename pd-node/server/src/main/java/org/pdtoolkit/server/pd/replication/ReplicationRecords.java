@@ -1,0 +1,39 @@
+package org.pdtoolkit.server.pd.replication;
+
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+
+/** Notices when a running cluster is told to live in two places from now on. */
+public final class ReplicationRecords implements RecordReader {
+    private Runnable onSwitch = () -> {};
+
+    /** The term that was looked at last. */
+    private Scheduling seen;
+
+    private boolean drAutoSync;
+
+    /**
+     * @param action runs on "regions"; set before the cluster runs
+     */
+    void onSwitch(Runnable action) {
+        onSwitch = action;
+    }
+
+    @Override
+    public List<String> paths() {
+        return List.of(Records.CONFIG, DrRecord.PATH);
+    }
+
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        boolean before = drAutoSync;
+        drAutoSync = ReplicationSettings.of(records).drAutoSync();
+        if (drAutoSync && !before && seen == into) {
+            onSwitch.run();
+        }
+        seen = into;
+    }
+}

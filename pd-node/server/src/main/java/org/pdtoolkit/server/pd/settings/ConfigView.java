@@ -1,0 +1,89 @@
+package org.pdtoolkit.server.pd.settings;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.SettingForm;
+import org.pdtoolkit.server.pd.settings.ConfigTable.Entry;
+import org.pdtoolkit.server.pd.settings.ConfigTable.Group;
+import org.pdtoolkit.server.pd.settings.ConfigTable.Row;
+import org.pdtoolkit.server.rest.JsonTree;
+
+/**
+ * The settings as PD shows them: all of them, whether set or not, in PD's order. Values are in the
+ * form of {@link JsonTree}.
+ */
+public final class ConfigView {
+    private static final String KEYS = "max-merge-region-keys";
+
+    /** So many keys count as a MiB where the setting for keys is 0. */
+    private static final long KEYS_PER_MIB = 10_000;
+
+    private ConfigView() {}
+
+    /** The section {@code schedule}, with what an unset number of keys stands for. */
+    public static Map<String, Object> schedule(ConfigDocument config) {
+        Map<String, Object> shown = section(config, "schedule");
+        if (shown.get(KEYS).equals(0L)) {
+            shown.put(KEYS, (Long) shown.get("max-merge-region-size") * KEYS_PER_MIB);
+        }
+        return shown;
+    }
+
+    /**
+     * @param name of a section of {@link ConfigTable}
+     */
+    public static Map<String, Object> section(ConfigDocument config, String name) {
+        return shown(ConfigTable.section(name), config, List.of(name));
+    }
+
+    /**
+     * A setting that is a duration.
+     *
+     * @param name within the section
+     */
+    public static long millis(ConfigDocument config, String section, String name) {
+        String text = (String) section(config, section).get(name);
+        return SettingForm.millis(text);
+    }
+
+    private static Map<String, Object> shown(
+            Group group, ConfigDocument config, List<String> path) {
+        Map<String, Object> shown = new LinkedHashMap<>();
+        for (Map.Entry<String, Entry> entry : group.entries().entrySet()) {
+            List<String> inner = new ArrayList<>(path);
+            inner.add(entry.getKey());
+            if (entry.getValue() instanceof Group part) {
+                shown.put(entry.getKey(), shown(part, config, inner));
+            } else if (entry.getValue() instanceof Row row) {
+                Object value = value(row, config, inner);
+                if (!row.shownIfSet() || !value.equals(row.standard())) {
+                    shown.put(entry.getKey(), value);
+                }
+            }
+        }
+        return shown;
+    }
+
+    static Object value(Row row, ConfigDocument config, List<String> path) {
+        Object value = config.get(path.toArray(String[]::new));
+        boolean unset = value == null || (row.form() == ValueForm.SCHEDULERS && isEmpty(value));
+        return unset ? row.standard() : value;
+    }
+
+    private static boolean isEmpty(Object value) {
+        return value instanceof List<?> list && list.isEmpty();
+    }
+
+    /** Stores with certain labels that are treated in a certain way, by the name of that way. */
+    public static Map<String, Object> labelProperties(ConfigDocument config) {
+        Map<String, Object> shown = new TreeMap<>();
+        if (config.get("label-property") instanceof Map<?, ?> properties) {
+            properties.forEach((type, labels) -> shown.put((String) type, labels));
+        }
+        return shown;
+    }
+}

@@ -1,0 +1,108 @@
+package org.pdtoolkit.server.pd.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.wire.ConfigErrors;
+
+/**
+ * How TiDB servers count requests against their resource groups. They read the record and follow
+ * it.
+ *
+ * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue} or {@link
+ * PlacementException}.
+ */
+public final class ControllerSettings {
+    /** Where clients find them. */
+    public static final Bytes KEY = Bytes.utf8("resource_group/controller");
+
+    static final String SECTION = "controller";
+
+    private final PdKv kv;
+
+    public ControllerSettings(PdKv kv) {
+        this.kv = kv;
+    }
+
+    /** Those of a new cluster, in the form of {@link JsonTree}. */
+    public static Map<String, Object> standard() {
+        return ConfigView.section(ConfigDocument.of(Records.NONE), SECTION);
+    }
+
+    /** As they are now. */
+    public CompletableFuture<Map<String, Object>> read() {
+        return stored().thenApply(pair -> ConfigView.section(document(pair), SECTION));
+    }
+
+    private CompletableFuture<KeyValue> stored() {
+        return kv.read(Op.Range.of(KEY)).thenApply(found -> found.first());
+    }
+
+    private static ConfigDocument document(KeyValue pair) {
+        ConfigDocument none = ConfigDocument.of(Records.NONE);
+        return pair == null ? none : none.with(JsonTree.parse(pair.value()), SECTION);
+    }
+
+    /**
+     * The one name that is left of a path.
+     *
+     * @throws Refusal it names a part of a setting
+     */
+    static String topLevel(List<String> path) {
+        String name = path.get(path.size() - 1);
+        List<String> found = ConfigItems.find(name, ConfigTable.section(SECTION));
+        if (found.isEmpty()) {
+            throw new Refusal(ConfigErrors.CONTROLLER_UNKNOWN, name);
+        }
+        if (found.size() > 1) {
+            throw new Refusal(ConfigErrors.CONTROLLER_PART, name);
+        }
+        return name;
+    }
+
+    /** Changes settings, each by its own name alone. */
+    public CompletableFuture<Void> set(Map<String, Object> values) {
+        return stored().thenCompose(
+                        pair -> {
+                            ConfigDocument document = document(pair);
+                            for (Map.Entry<String, Object> one : values.entrySet()) {
+                                document = ConfigEdit.set(document, path(one), one.getValue());
+                            }
+                            return write(pair, ConfigView.section(document, SECTION));
+                        });
+    }
+
+    private static List<String> path(Map.Entry<String, Object> one) {
+        List<String> path = ConfigItems.find(one.getKey(), ConfigTable.section(SECTION));
+        if (path.isEmpty() || !ConfigTable.isSetting(SECTION, path)) {
+            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, one.getKey());
+        }
+        return ConfigItems.below(SECTION, path);
+    }
+
+    private CompletableFuture<Void> write(KeyValue seen, Map<String, Object> settings) {
+        long revision = seen == null ? 0 : seen.modRevision();
+        return kv.write(
+                        Op.Txn.when(
+                                List.of(Compare.modRevision(KEY, revision)),
+                                List.of(Op.Put.of(KEY, JsonTree.encode(settings)))))
+                .thenAccept(
+                        result -> {
+                            if (!result.succeeded()) {
+                                throw new PlacementException(
+                                        PlacementError.TXN_CONFLICT, "others change them too");
+                            }
+                        });
+    }
+}

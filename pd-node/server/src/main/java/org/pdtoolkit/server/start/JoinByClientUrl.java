@@ -1,0 +1,259 @@
+package org.pdtoolkit.server.start;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.start.ColdStart;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.server.grpc.MemberChannels;
+import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
+import org.pdtoolkit.wire.etcdserverpb.Member;
+import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
+import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
+
+/**
+ * PD's {@code --join}: adds this member through the client port of a running cluster, then joins.
+ *
+ * <p>What was agreed on is kept in the file {@code join} of the data dir, so that a member which
+ * failed between being added and its first entry does not add itself twice. Source: PD's
+ * PrepareJoinCluster.
+ */
+final class JoinByClientUrl implements ColdStart {
+    private static final Logger LOG = LogManager.getLogger(JoinByClientUrl.class);
+    private static final String FILE = "join";
+    private static final int CALL_SECONDS = 10;
+
+    /** A cluster is careful for five seconds after its last change. */
+    private static final int PATIENCE_SECONDS = 30;
+
+    private static final int PAUSE_MILLIS = 500;
+
+    private final NodeConfig config;
+    private final Optional<TlsFiles> tls;
+    private final ExistingCluster existing;
+
+    JoinByClientUrl(NodeConfig config, Optional<TlsFiles> tls, ExistingCluster existing) {
+        this.config = config;
+        this.tls = tls;
+        this.existing = existing;
+    }
+
+    @Override
+    public Origin origin() {
+        List<String> own = config.advertiseClientUrls().stream().map(URI::toString).toList();
+        List<String> urls = config.join().orElseThrow().stream().map(URI::toString).toList();
+        if (urls.stream().anyMatch(own::contains)) {
+            throw new NodeStartException(
+                    "join self is forbidden: --join "
+                            + String.join(",", urls)
+                            + " is this member's own client URL; name the client URLs of the"
+                            + " cluster to join");
+        }
+        Path file = config.dataDir().resolve(FILE);
+        try {
+            if (Files.exists(file)) {
+                LOG.info("this member was added before: file={}", file);
+                return existing.joinPatiently(read(Files.readString(file).strip()));
+            }
+            Map<String, List<String>> cluster = added(urls);
+            Files.writeString(file, text(cluster) + "\n", StandardCharsets.UTF_8);
+            return existing.joinPatiently(cluster);
+        } catch (IOException e) {
+            throw new NodeStartException("cannot keep what was joined in " + file + ": " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeStartException("interrupted while joining", e);
+        }
+    }
+
+    /** Adds this member; again while the cluster is too young, busy or without a leader. */
+    private Map<String, List<String>> added(List<String> urls) throws InterruptedException {
+        Deadline patience = Deadline.after(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        try (MemberChannels channels = new MemberChannels(tls)) {
+            while (true) {
+                try {
+                    return addedNow(channels, urls);
+                } catch (StatusRuntimeException e) {
+                    if (!willPass(e.getStatus()) || patience.isExpired()) {
+                        throw refused(urls, e);
+                    }
+                    LOG.info("not yet: {}", reason(e.getStatus()));
+                }
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+
+    private Map<String, List<String>> addedNow(MemberChannels channels, List<String> urls) {
+        // A cluster that has this member for its quorum already can list its members only so.
+        List<Member> members = list(channels, urls, false);
+        if (members.stream().noneMatch(this::isOwnPlace)) {
+            members = list(channels, urls, true);
+        }
+        if (members.stream().anyMatch(this::isOwnPlace)) {
+            LOG.info("this member was added before, under its peer URLs");
+            return cluster(members);
+        }
+        members.forEach(this::requireRoomBeside);
+        MemberAddRequest request =
+                MemberAddRequest.newBuilder().addAllPeerURLs(ownPeerUrls()).build();
+        return cluster(call(channels, urls, stub -> stub.memberAdd(request)).getMembersList());
+    }
+
+    /**
+     * Whether that member was added and has never started: this one, if its answer got lost or it
+     * ended before it could keep it, or somebody added it by hand.
+     */
+    private boolean isOwnPlace(Member member) {
+        return member.getName().isEmpty()
+                && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(ownPeerUrls()));
+    }
+
+    private List<String> ownPeerUrls() {
+        return config.advertisePeerUrls().stream().map(URI::toString).toList();
+    }
+
+    private void requireRoomBeside(Member member) {
+        if (member.getName().isEmpty()) {
+            throw notJoined(member);
+        }
+        if (member.getName().equals(config.name())) {
+            throw new NodeStartException(
+                    "missing data or join a duplicated pd: the cluster has a member "
+                            + config.name()
+                            + " ("
+                            + Long.toHexString(member.getID())
+                            + "), but the data dir "
+                            + config.dataDir()
+                            + " is empty. Remove that member ('pdctl member delete name "
+                            + config.name()
+                            + "') and start again, or choose another --name");
+        }
+        ExistingCluster.requireOwnUrls(config, member.getName(), member.getClientURLsList());
+    }
+
+    private Map<String, List<String>> cluster(List<Member> members) {
+        Map<String, List<String>> cluster = new LinkedHashMap<>();
+        for (Member member : members) {
+            boolean self = isOwnPlace(member);
+            if (!self && member.getName().isEmpty()) {
+                throw notJoined(member);
+            }
+            cluster.put(self ? config.name() : member.getName(), member.getPeerURLsList());
+        }
+        if (!cluster.containsKey(config.name())) {
+            throw new NodeStartException(
+                    "join failed, adds the new member " + config.name() + " may failed");
+        }
+        return cluster;
+    }
+
+    private static NodeStartException notJoined(Member member) {
+        return new NodeStartException(
+                "there is a member that has not joined successfully: "
+                        + Long.toHexString(member.getID())
+                        + " with peer URLs "
+                        + member.getPeerURLsList()
+                        + ". Start it, or remove it ('pdctl member delete id "
+                        + Long.toUnsignedString(member.getID())
+                        + "')");
+    }
+
+    private static List<Member> list(
+            MemberChannels channels, List<String> urls, boolean linearizable) {
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(linearizable).build();
+        return call(channels, urls, stub -> stub.memberList(request)).getMembersList();
+    }
+
+    /** Asks one member after the other. */
+    private static <T> T call(
+            MemberChannels channels,
+            List<String> urls,
+            Function<ClusterGrpc.ClusterBlockingStub, T> request) {
+        StatusRuntimeException failure = null;
+        for (String url : urls) {
+            try {
+                return request.apply(
+                        ClusterGrpc.newBlockingStub(channels.to(url))
+                                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
+            } catch (StatusRuntimeException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    /** A member that answers, or is only slow, is worth another try; a wrong address is not. */
+    private static boolean willPass(Status status) {
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                || (status.getCode() == Status.Code.UNAVAILABLE
+                        && reason(status).startsWith("etcdserver: "))
+                || reason(status).contains("not enough started members");
+    }
+
+    private static String reason(Status status) {
+        return status.getDescription() == null ? status.toString() : status.getDescription();
+    }
+
+    private NodeStartException refused(List<String> urls, StatusRuntimeException failure) {
+        return new NodeStartException(
+                "cannot join "
+                        + String.join(",", urls)
+                        + ": "
+                        + reason(failure.getStatus())
+                        + hint(urls),
+                failure);
+    }
+
+    private String hint(List<String> urls) {
+        for (String url : urls) {
+            Optional<List<String>> clients = existing.clientUrlsBehind(URI.create(url));
+            if (clients.isPresent()) {
+                return ". "
+                        + url
+                        + " is a peer URL (port 2380 by default); --join takes client URLs (port"
+                        + " 2379), here "
+                        + String.join(",", clients.get());
+            }
+        }
+        return ". --join takes client URLs (port 2379 by default) of a cluster that runs";
+    }
+
+    private static String text(Map<String, List<String>> cluster) {
+        return cluster.entrySet().stream()
+                .flatMap(e -> e.getValue().stream().map(url -> e.getKey() + "=" + url))
+                .collect(Collectors.joining(","));
+    }
+
+    private static Map<String, List<String>> read(String text) {
+        Map<String, List<String>> cluster = new LinkedHashMap<>();
+        for (String pair : text.split(",")) {
+            int at = pair.indexOf('=');
+            if (at < 0) {
+                throw new NodeStartException("the data dir's file join cannot be read: " + text);
+            }
+            cluster.computeIfAbsent(pair.substring(0, at), name -> new ArrayList<>())
+                    .add(pair.substring(at + 1));
+        }
+        return cluster;
+    }
+}

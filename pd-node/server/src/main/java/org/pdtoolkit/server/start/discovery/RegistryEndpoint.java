@@ -1,0 +1,83 @@
+package org.pdtoolkit.server.start.discovery;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.server.config.DiscoverySettings;
+import org.pdtoolkit.server.config.DiscoverySettings.Times;
+import org.pdtoolkit.server.config.DiscoverySettings.Transport;
+import org.pdtoolkit.server.port.Outbound;
+import org.pdtoolkit.server.tls.TlsContexts;
+import org.pdtoolkit.server.tls.TlsFileException;
+
+/** One endpoint of a registry, connected to on first use. */
+final class RegistryEndpoint implements AutoCloseable {
+    private final String text;
+    private final ManagedChannel channel;
+
+    private RegistryEndpoint(String text, ManagedChannel channel) {
+        this.text = text;
+        this.channel = channel;
+    }
+
+    static List<RegistryEndpoint> all(DiscoverySettings.Registry settings) {
+        return settings.endpoints().stream()
+                .map(text -> open(text, settings.transport(), settings.times()))
+                .toList();
+    }
+
+    private static RegistryEndpoint open(String text, Transport transport, Times times) {
+        String scheme = transport.plainText() ? "http://" : "https://";
+        MemberUrl url = MemberUrl.of(text.contains("://") ? text : scheme + text);
+        NettyChannelBuilder builder =
+                Outbound.grpc(url)
+                        .withOption(
+                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                Math.toIntExact(times.dialMillis()))
+                        .keepAliveTime(times.keepaliveMillis(), TimeUnit.MILLISECONDS)
+                        .keepAliveTimeout(times.keepaliveTimeout(), TimeUnit.MILLISECONDS);
+        if (url.isSecure()) {
+            builder.sslContext(tls(transport));
+        } else {
+            builder.usePlaintext();
+        }
+        return new RegistryEndpoint(text, builder.build());
+    }
+
+    private static SslContext tls(Transport transport) {
+        try {
+            return TlsContexts.grpc(
+                    transport.cert(),
+                    transport.key(),
+                    transport.authorities(),
+                    transport.acceptAnyCertificate());
+        } catch (TlsFileException e) {
+            throw new NodeStartException(
+                    "cannot speak TLS to the discovery endpoints with discovery-cacert,"
+                            + " discovery-cert and discovery-key: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** The connection; one that failed is tried at once, not after gRPC's own pause. */
+    ManagedChannel channel() {
+        channel.resetConnectBackoff();
+        return channel;
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,222 @@
+package org.pdtoolkit.server.start.discovery;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.server.port.Outbound;
+import org.pdtoolkit.server.start.discovery.KeysReply.Node;
+
+/**
+ * A registry behind a token URL that speaks etcd's old keys API (etcd v2 discovery): {@code
+ * <url>/_config/size} and {@code <url>/<id>}, in the order of creation.
+ */
+final class TokenUrlRegistry implements Registry {
+    private static final Logger LOG = LogManager.getLogger(TokenUrlRegistry.class);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** An answer that is empty sooner than this is no end of a long poll. */
+    private static final long POLL_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int REPLY_BYTES_MAX = 1 << 20;
+    private static final int NO_SUCH_KEY = 100;
+    private static final int KEY_EXISTS = 105;
+    private static final int HISTORY_GONE = 401;
+
+    /**
+     * How long an answer may take, its last byte included.
+     *
+     * @param poll one that hears nothing for this long is begun again: the connection may be dead
+     */
+    record Patience(Duration answer, Duration poll) {
+        static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    }
+
+    private final String url;
+    private final Patience patience;
+    private final HttpClient client;
+
+    /** Whether an attempt to sign in was left unanswered and may have succeeded. */
+    private boolean unanswered;
+
+    /**
+     * @param proxy HTTP proxy on the way
+     */
+    TokenUrlRegistry(URI url, Optional<URI> proxy) {
+        this(url, proxy, Patience.DEFAULT);
+    }
+
+    TokenUrlRegistry(URI url, Optional<URI> proxy, Patience patience) {
+        this.patience = patience;
+        this.url = url.toString().replaceAll("/+$", "");
+        HttpClient.Builder builder =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .followRedirects(HttpClient.Redirect.NORMAL)
+                        .connectTimeout(CONNECT_TIMEOUT);
+        proxy.ifPresent(
+                p ->
+                        builder.proxy(
+                                ProxySelector.of(
+                                        new InetSocketAddress(
+                                                MemberUrl.of(p.toString()).host(), p.getPort()))));
+        client = builder.build();
+    }
+
+    @Override
+    public Optional<String> size() throws RegistryUnavailableException {
+        KeysReply reply = get("/_config/size");
+        if (reply.errorCode() == NO_SUCH_KEY) {
+            return Optional.empty();
+        }
+        return Optional.of(reply.orRefuse().value());
+    }
+
+    @Override
+    public Listing list() throws RegistryUnavailableException {
+        KeysReply reply = get("");
+        List<Entry> entries =
+                reply.orRefuse().children().stream()
+                        .filter(node -> !lastPart(node.key()).equals("_config"))
+                        .sorted(Comparator.comparingLong(Node::createdIndex))
+                        .map(node -> new Entry(lastPart(node.key()), node.value()))
+                        .toList();
+        return new Listing(reply.index(), entries);
+    }
+
+    @Override
+    public void signIn(Entry entry) throws RegistryUnavailableException {
+        String form = "value=" + URLEncoder.encode(entry.text(), StandardCharsets.UTF_8);
+        HttpRequest request =
+                HttpRequest.newBuilder(Outbound.http(url + "/" + entry.id() + "?prevExist=false"))
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .PUT(HttpRequest.BodyPublishers.ofString(form))
+                        .build();
+        KeysReply reply;
+        try {
+            reply = send(request, patience.answer());
+        } catch (RegistryUnavailableException e) {
+            unanswered = true;
+            throw e;
+        }
+        if (reply.errorCode() != KEY_EXISTS) {
+            reply.orRefuse();
+        } else if (!unanswered) {
+            throw Rendezvous.refused(
+                    "discovery: found duplicate id",
+                    entry.id()
+                            + " has signed in already: another node has these peer URLs, or this"
+                            + " one has lost its data since; use a new token");
+        }
+    }
+
+    @Override
+    public void awaitChange(long index) throws RegistryUnavailableException {
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                Outbound.http(
+                                        url + "?wait=true&recursive=true&waitIndex=" + (index + 1)))
+                        .build();
+        long begin = System.nanoTime();
+        KeysReply reply;
+        try {
+            reply = send(request, patience.poll());
+        } catch (EmptyAnswerException e) {
+            // Servers and balancers end a poll so when nothing has happened for their own time.
+            if (System.nanoTime() - begin < POLL_NANOS_MIN) {
+                throw e;
+            }
+            return;
+        }
+        if (reply.errorCode() != HISTORY_GONE) {
+            reply.orRefuse();
+        }
+    }
+
+    private KeysReply get(String path) throws RegistryUnavailableException {
+        return send(HttpRequest.newBuilder(Outbound.http(url + path)).build(), patience.answer());
+    }
+
+    private KeysReply send(HttpRequest request, Duration within)
+            throws RegistryUnavailableException {
+        CompletableFuture<HttpResponse<InputStream>> exchange =
+                client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+        // The client's own limit ends with the header of an answer; the rest might never come.
+        CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> giveUp(exchange));
+        try {
+            HttpResponse<InputStream> response = exchange.get();
+            byte[] body;
+            try (InputStream in = response.body()) {
+                body = in.readNBytes(REPLY_BYTES_MAX);
+            }
+            if (response.statusCode() >= 500) {
+                throw new RegistryUnavailableException(url + ": HTTP " + response.statusCode());
+            }
+            if (new String(body, StandardCharsets.UTF_8).isBlank()) {
+                throw new EmptyAnswerException(url + ": an empty answer");
+            }
+            return KeysReply.parse(
+                    body, response.headers().firstValueAsLong("X-Etcd-Index").orElse(0));
+        } catch (CancellationException e) {
+            throw new RegistryUnavailableException(url + ": no answer in time", e);
+        } catch (IOException e) {
+            throw new RegistryUnavailableException(url + ": " + e, e);
+        } catch (ExecutionException e) {
+            boolean tooLate = e.getCause() instanceof CancellationException;
+            throw new RegistryUnavailableException(
+                    url + ": " + (tooLate ? "no answer in time" : e.getCause()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeStartException("interrupted while waiting for discovery", e);
+        }
+    }
+
+    private static void giveUp(CompletableFuture<HttpResponse<InputStream>> exchange) {
+        if (exchange.cancel(true) || exchange.isCompletedExceptionally()) {
+            return;
+        }
+        try {
+            // Nothing, if the body has been read; else whoever reads it fails.
+            exchange.join().body().close();
+        } catch (IOException e) {
+            LOG.debug("an answer that took too long", e);
+        }
+    }
+
+    private static String lastPart(String key) {
+        return key.substring(key.lastIndexOf('/') + 1);
+    }
+
+    @Override
+    public void close() {
+        // Connections end with the client, which has nothing to close on Java 17.
+    }
+
+    /** Status 200 and nothing more. */
+    private static final class EmptyAnswerException extends RegistryUnavailableException {
+        private static final long serialVersionUID = 1;
+
+        EmptyAnswerException(String message) {
+            super(message);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package org.pdtoolkit.server.pd.gc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.gc.Barrier;
+import org.pdtoolkit.placement.gc.GcRules;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.server.support.MemoryKv;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/** Keys and values here are read by TiDB, by clients, and by an original PD that takes over. */
+class SafePointsTest {
+    private static final long SHARED = GcScope.NO_KEYSPACE;
+
+    private final MemoryKv kv = new MemoryKv();
+    private final Records keyspaces =
+            Records.of(
+                    Map.of(
+                            "keyspaces/meta/00000000", keyspace(0, "DEFAULT", ""),
+                            "keyspaces/meta/00000005", keyspace(5, "shop", "keyspace_level")));
+    private final SafePoints safePoints =
+            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 1_000_000);
+
+    private static Bytes keyspace(int id, String name, String gc) {
+        return Bytes.wrap(
+                KeyspaceMeta.newBuilder()
+                        .setId(id)
+                        .setName(name)
+                        .setState(KeyspaceState.ENABLED)
+                        .putConfig("gc_management_type", gc)
+                        .build()
+                        .toByteArray());
+    }
+
+    private static String refusal(Supplier<CompletableFuture<?>> call) {
+        RuntimeException thrown = assertThrows(RuntimeException.class, () -> call.get().join());
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        assertEquals(Refusal.class, cause.getClass());
+        return cause.getMessage();
+    }
+
+    @Test
+    void everythingStandsWhereOthersLookForIt() {
+        safePoints.advanceTxnSafePoint(SHARED, 255).join();
+        safePoints.advanceGcSafePoint(SHARED, 254).join();
+        safePoints.setBarrier(SHARED, "cdc", 300, 60).join();
+        safePoints.setGlobalBarrier("br", 400, Barrier.NEVER).join();
+        assertEquals("255", kv.get("/tidb/store/gcworker/saved_safe_point"));
+        assertEquals("fe", kv.get("/pd/7/gc/safe_point"));
+        assertEquals(
+                "{\"service_id\":\"cdc\",\"expired_at\":1060,\"safe_point\":300}",
+                kv.get("/pd/7/gc/safe_point/service/cdc"));
+        assertEquals(
+                "{\"barrier_id\":\"br\",\"barrier_ts\":400,\"expiration_time\":0}",
+                kv.get("/pd/7/gc/global_gc_barriers/br"));
+        assertEquals("4", kv.get("/pd/7/gc/gc_state_revision"));
+    }
+
+    @Test
+    void aKeyspaceMayManageItsOwn() {
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        safePoints.advanceGcSafePoint(5, 10).join();
+        safePoints.setBarrier(5, "cdc", -2, 60).join();
+        assertEquals("20", kv.get("/keyspaces/tidb/5/tidb/store/gcworker/saved_safe_point"));
+        assertEquals(
+                "{\"keyspace_id\":5,\"safe_point\":10}",
+                kv.get("/pd/7/keyspaces/gc_safe_point/00000005"));
+        assertEquals(
+                "{\"service_id\":\"cdc\",\"expired_at\":1060,\"safe_point\":18446744073709551614,"
+                        + "\"keyspace_id\":5}",
+                kv.get("/pd/7/keyspaces/service_safe_point/00000005/cdc"));
+        assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
+        SafePoints.Scoped state = safePoints.state(5, true).join();
+        assertEquals(10, state.state().gcSafePoint());
+        assertEquals(-2, state.state().barriers().get("cdc").ts());
+    }
+
+    @Test
+    void otherKeyspacesShareTheClustersState() {
+        safePoints.setBarrier(0, "cdc", 300, 60).join();
+        assertEquals(SHARED, safePoints.state(0, true).join().keyspaceId());
+        assertEquals(1, safePoints.state(SHARED, true).join().state().barriers().size());
+        assertEquals(
+                "[PD:gc:ErrGCOnInvalidKeyspace]trying to manage GC in keyspace DEFAULT (id: 0)"
+                        + " where keyspace level GC is not enabled",
+                refusal(() -> safePoints.advanceTxnSafePoint(0, 9)));
+        assertEquals(
+                "[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist",
+                refusal(() -> safePoints.state(7, false)));
+    }
+
+    @Test
+    void statesOfAllBeginWithTheSharedOne() {
+        safePoints.advanceTxnSafePoint(SHARED, 30).join();
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        List<String> states =
+                safePoints.states(false).join().stream()
+                        .map(s -> s.keyspaceId() + " " + s.ownGc() + " " + s.state().txnSafePoint())
+                        .toList();
+        assertEquals(List.of("4294967295 false 30", "0 false 0", "5 true 20"), states);
+    }
+
+    @Test
+    void aGlobalBarrierMustNotBeBehindAnyKeyspace() {
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        assertEquals(
+                "[PD:gc:ErrGlobalGCBarrierTSBehindTxnSafePoint]trying to set a global GC barrier on"
+                        + " ts 19 which is already behind the txn safe point 20 of keyspace"
+                        + " { name: \"shop\", id: 5 }",
+                refusal(() -> safePoints.setGlobalBarrier("br", 19, 60)));
+        safePoints.setGlobalBarrier("br", 25, 60).join();
+        assertEquals(25, safePoints.advanceTxnSafePoint(5, 40).join().reached());
+    }
+
+    @Test
+    void sessionsOfOldTidbServersHoldTheSafePointBack() {
+        kv.with("/tidb/server/minstartts/tidb-1", "50")
+                .with("/tidb/server/minstartts/tidb-0", "70");
+        GcRules.TxnAdvance advance = safePoints.advanceTxnSafePoint(SHARED, 90).join();
+        assertEquals(50, advance.reached());
+        assertEquals("TiDBMinStartTS { Key: \"tidb-1\", MinStartTS: 50 }", BlockerText.of(advance));
+    }
+
+    @Test
+    void whoBlocksIsToldInThePresentWords() {
+        safePoints.setBarrier(SHARED, "c\u00e9", 50, 60).join();
+        assertEquals(
+                "GCBarrier { BarrierID: \"c\\u00e9\", BarrierTS: 50, ExpirationTime:"
+                        + " \"1970-01-01 00:17:40 +0000 UTC\" }",
+                BlockerText.of(safePoints.advanceTxnSafePoint(SHARED, 90).join()));
+    }
+
+    @Test
+    void manyAtOnceAreDecidedOneAfterTheOther() {
+        List<CompletableFuture<Barrier>> barriers = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            barriers.add(safePoints.setBarrier(SHARED, "b" + i, 100 + i, 60));
+        }
+        barriers.forEach(CompletableFuture::join);
+        assertEquals("50", kv.get("/pd/7/gc/gc_state_revision"));
+        assertEquals(100, safePoints.advanceTxnSafePoint(SHARED, 900).join().reached());
+    }
+
+    @Test
+    void aMemberThatDoesNotLeadWritesNothing() {
+        kv.leads = false;
+        Throwable failure =
+                assertThrows(
+                                CompletionException.class,
+                                () -> safePoints.advanceTxnSafePoint(SHARED, 9).join())
+                        .getCause();
+        assertEquals(PlacementException.class, failure.getClass());
+        assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
+    }
+
+    @Test
+    void oldServicesKeepSafePointsOfTheirOwn() {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        assertEquals("gc_worker 100", updated(services, "gc_worker", 100, Barrier.NEVER));
+        assertEquals("gc_worker 100", updated(services, "cdc", 105, 60));
+        assertEquals("cdc 105", updated(services, "gc_worker", 120, Barrier.NEVER));
+        // Too late: the caller sees it by the answer.
+        assertEquals("gc_worker 105", updated(services, "lightning", 50, 60));
+        assertNull(kv.get("/pd/7/gc/safe_point/service/lightning"));
+        assertEquals("gc_worker 105", updated(services, "cdc", 0, 0));
+        assertEquals("gc_worker 105", updated(services, "native_br", 110, 60));
+        assertEquals("native_br 110", updated(services, "gc_worker", 120, Barrier.NEVER));
+        assertEquals(
+                "TTL of gc_worker's service safe point must be infinity",
+                refusal(() -> services.update(SHARED, "gc_worker", 130, 60)));
+    }
+
+    @Test
+    void aBarrierThatWouldNotLastIsRefusedWhateverItsKeyspace() {
+        Refusal refused =
+                assertThrows(Refusal.class, () -> safePoints.setBarrier(99, "", 2, -1).join());
+        assertEquals(
+                "[PD:common:ErrInvalidArgument]invalid argument for ttl: 0s", refused.getMessage());
+    }
+
+    private static String updated(ServiceSafePoints services, String id, long ts, long ttl) {
+        ServiceSafePoints.Smallest smallest = services.update(SHARED, id, ts, ttl).join();
+        return smallest.service() + " " + smallest.ts();
+    }
+}

@@ -1,0 +1,29 @@
+package org.pdtoolkit.server.pd.grpc;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import org.pdtoolkit.server.support.ScriptedPlacement;
+
+/** The calls that the placement layer answers, with that layer scripted. */
+final class PdCallsOf {
+    private PdCallsOf() {}
+
+    static PdServices services(
+            ScriptedPlacement placement,
+            long memberId,
+            ScheduledExecutorService timer,
+            TsoCounters counters) {
+        return new PdServices(
+                placement,
+                placement,
+                memberId,
+                List.of(
+                        new MemberCalls(placement, placement),
+                        new TsoCalls(placement, placement, placement, timer, counters),
+                        new AllocatorCalls(placement, placement),
+                        new IdCalls(placement),
+                        new BootstrapCalls(placement, () -> 3)),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,261 @@
+package org.pdtoolkit.server.pd.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.support.MemoryKv;
+import org.pdtoolkit.wire.resource_manager.ResourceGroup;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
+
+class ResourceGroupsTest {
+    private static final GroupId SHOP = new GroupId(GroupId.NO_KEYSPACE, "shop");
+
+    private final MemoryKv kv = new MemoryKv().with("leader", "a");
+    private long now = 1_000_000_000_000L;
+    private ResourceGroups groups = new ResourceGroups(kv, () -> now);
+
+    @BeforeEach
+    void lead() {
+        lead("a");
+    }
+
+    private void lead(String leader) {
+        AtomicReference<String> outcome = new AtomicReference<>("not called");
+        groups.begin(
+                List.of(Compare.valueEquals(Bytes.utf8("leader"), Bytes.utf8(leader))),
+                outcome::set);
+        assertNull(outcome.get());
+    }
+
+    private static ResourceGroup group(String text) {
+        return parsed(text, ResourceGroup.newBuilder()).build();
+    }
+
+    private static <B extends Message.Builder> B parsed(String text, B into) {
+        try {
+            TextFormat.merge(text, into);
+            return into;
+        } catch (TextFormat.ParseException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    private static ResourceGroup shop(long rate) {
+        return group(
+                "name: 'shop' mode: RUMode priority: 8 r_u_settings { r_u { settings { fill_rate: "
+                        + rate
+                        + " burst_limit: "
+                        + rate
+                        + " } } }");
+    }
+
+    private TokenBucketsResponse ask(String group, double tokens) {
+        String request =
+                "client_unique_id: 7 target_request_period_ms: 5000 requests { resource_group_name:"
+                        + " '%s' consumption_since_last_request { r_r_u: 1.5"
+                        + " read_cross_az_traffic_bytes: 3 }"
+                        + " ru_items { request_r_u { value: %s } } }";
+        return new TokenService(groups)
+                .answer(
+                        parsed(request.formatted(group, tokens), TokenBucketsRequest.newBuilder())
+                                .build());
+    }
+
+    private static double granted(TokenBucketsResponse response) {
+        return response.getResponses(0).getGrantedRUTokens(0).getGrantedTokens().getTokens();
+    }
+
+    @Test
+    void aClusterBeginsWithAGroupThatHasNoLimit() {
+        assertEquals(
+                List.of("default"),
+                groups.list(GroupId.NO_KEYSPACE, false).stream()
+                        .map(ResourceGroup::getName)
+                        .toList());
+        assertNotNull(kv.get("resource_group/settings/default"));
+        assertNotNull(kv.get("resource_group/states/default"));
+        assertTrue(kv.get("resource_group/controller").contains("\"read-base-cost\":0.125,"));
+        assertEquals(1e9, granted(ask("default", 1e9)));
+    }
+
+    @Test
+    void whatIsSetIsStoredAndFoundByTheNextLeader() {
+        groups.add(SHOP, shop(1_000)).join();
+        groups.modify(SHOP, shop(2_000)).join();
+        assertEquals(100_000, granted(ask("shop", 100_000)));
+        groups.save();
+        groups = new ResourceGroups(kv, () -> now);
+        lead("a");
+        ResourceGroup found = groups.get(SHOP, true);
+        assertEquals(2_000, found.getRUSettings().getRU().getSettings().getFillRate());
+        assertEquals(0, found.getRUSettings().getRU().getTokens());
+        assertEquals(1.5, found.getRUStats().getRRU());
+        assertEquals(3, found.getRUStats().getReadCrossAzTrafficBytes());
+        assertFalse(groups.get(SHOP, false).hasRUStats());
+    }
+
+    @Test
+    void aGroupBeginsWithTokensAndWithARate() {
+        groups.add(SHOP, shop(0)).join();
+        assertEquals(0, fillRate());
+        assertEquals(5, granted(ask("shop", 5)));
+        assertEquals(10_000, fillRate());
+        GroupId id = new GroupId(GroupId.NO_KEYSPACE, "free");
+        groups.add(id, group("name: 'free' mode: RUMode")).join();
+        assertFalse(groups.get(id, false).getRUSettings().hasRU());
+        assertEquals(0, ask("free", 5).getResponses(0).getGrantedRUTokensCount());
+    }
+
+    private long fillRate() {
+        return groups.get(SHOP, false).getRUSettings().getRU().getSettings().getFillRate();
+    }
+
+    @Test
+    void statesAreReadAsPdWritesThem() {
+        groups.add(SHOP, shop(1_000)).join();
+        kv.with(
+                "resource_group/states/shop",
+                "{\"r_u\":{\"tokens\":-12.5,\"last_update\":\"2001-09-09T03:46:40.123456+02:00\","
+                        + "\"initialized\":true},\"ru_consumption\":{\"w_r_u\":4}}");
+        lead("a");
+        ResourceGroup found = groups.get(SHOP, true);
+        assertEquals(-12.5, found.getRUSettings().getRU().getTokens());
+        assertEquals(4, found.getRUStats().getWRU());
+    }
+
+    @Test
+    void aDamagedRecordIsLeftOut() {
+        kv.with("resource_group/settings/bad", "\u0000\u0001\u0002");
+        kv.with("resource_group/keyspace/settings/x/y", "");
+        groups.add(SHOP, shop(1_000)).join();
+        lead("a");
+        assertEquals(2, groups.list(GroupId.NO_KEYSPACE, false).size());
+    }
+
+    @Test
+    void aFormerLeaderChangesNothing() {
+        kv.with("leader", "b");
+        Throwable failure =
+                assertThrows(CompletionException.class, () -> groups.add(SHOP, shop(1_000)).join())
+                        .getCause();
+        assertEquals(PlacementException.class, failure.getClass());
+        assertThrows(Refusal.class, () -> groups.get(SHOP, false));
+        groups.leave();
+        assertThrows(PlacementException.class, () -> groups.get(SHOP, false));
+    }
+
+    @Test
+    void allGroupsOfAKeyspaceTogetherStayBelowItsLimit() {
+        groups.limitService(GroupId.NO_KEYSPACE, 100).join();
+        assertEquals("100", kv.get("resource_group/keyspace/service_limits/4294967295"));
+        assertEquals(0, granted(ask("default", 1_000)), "nothing is saved up yet");
+        now += 2_000;
+        TokenBucketsResponse answer = ask("default", 1_000);
+        assertEquals(200, granted(answer));
+        var bucket = answer.getResponses(0).getGrantedRUTokens(0);
+        assertEquals(2_000, bucket.getTrickleTimeMs());
+        assertEquals(
+                100,
+                bucket.getGrantedTokens().getSettings().getBurstLimit(),
+                "a client without a limit would not ask again");
+        now += 60_000;
+        lead("a");
+        now += 60_000;
+        assertEquals(500, granted(ask("default", 1_000)), "five seconds are saved up");
+        groups.limitService(GroupId.NO_KEYSPACE, 0).join();
+        assertEquals(1e9, granted(ask("default", 1e9)));
+        assertEquals(Optional.empty(), groups.serviceLimitOf(9));
+    }
+
+    @Test
+    void theMoreImportantGroupGetsItsPartOfTheLimitFirst() {
+        groups.add(SHOP, shop(1_000)).join();
+        groups.limitService(GroupId.NO_KEYSPACE, 800).join();
+        GroupId id = new GroupId(GroupId.NO_KEYSPACE, "night");
+        String night = "name: 'night' mode: RUMode priority: 1 r_u_settings { r_u { settings {";
+        groups.add(id, group(night + " fill_rate: 1000 burst_limit: 1000 } } }")).join();
+        double shop = 0;
+        double nightly = 0;
+        for (int second = 0; second < 60; second++) {
+            now += 1_000;
+            groups.shareLimits();
+            nightly += granted(ask("night", 1_000));
+            shop += granted(ask("shop", 1_000));
+        }
+        assertTrue(shop > 10 * nightly, shop + " and " + nightly);
+        assertTrue(shop + nightly <= 800 * 65, shop + " and " + nightly);
+    }
+
+    @Test
+    void keyspacesHaveGroupsOfTheirOwn() {
+        GroupId id = new GroupId(5, "shop");
+        assertEquals(
+                "[PD:resourcemanager:ErrKeyspaceNotExists]the keyspace does not exist with id 5",
+                assertThrows(Refusal.class, () -> groups.get(id, false)).getMessage());
+        groups.add(id, shop(1_000)).join();
+        assertNotNull(kv.get("resource_group/keyspace/settings/5/shop"));
+        assertNotNull(kv.get("resource_group/keyspace/settings/5/default"));
+        assertEquals(2, groups.list(5, false).size());
+        assertEquals(1, groups.list(GroupId.NO_KEYSPACE, false).size());
+        lead("a");
+        assertEquals(5, groups.get(id, false).getKeyspaceId().getValue());
+    }
+
+    @Test
+    void deletedGroupsAreGone() {
+        groups.add(SHOP, shop(1_000)).join();
+        groups.delete(SHOP).join();
+        assertNull(kv.get("resource_group/settings/shop"));
+        assertNull(kv.get("resource_group/states/shop"));
+        assertEquals(0, ask("shop", 5).getResponsesCount());
+        assertEquals(
+                "[PD:resourcemanager:ErrKeyspaceNotExists]the keyspace does not exist with id 5",
+                assertThrows(Refusal.class, () -> groups.delete(new GroupId(5, "default")))
+                        .getMessage());
+        GroupId everybody = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
+        assertEquals(
+                "[PD:resourcemanager:ErrDeleteReservedGroup]cannot delete reserved group",
+                assertThrows(Refusal.class, () -> groups.delete(everybody)).getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    GROUP                                    | REFUSAL
+                    mode: RUMode                             | the group name
+                    name: 'g' mode: RUMode priority: 17      | the group priority
+                    name: 'g'                                | the group mode
+                    name: 'g' mode: RawMode                  | the group mode
+                    name: '123456789012345678901234567890123' mode: RUMode | the group name
+                    """)
+    void groupsThatMakeNoSenseAreRefused(String text, String refusal) {
+        ResourceGroup wrong = group(text);
+        GroupId id = new GroupId(GroupId.NO_KEYSPACE, wrong.getName());
+        assertEquals(
+                "[PD:resourcemanager:ErrInvalidGroup]invalid group settings, please check "
+                        + refusal,
+                assertThrows(Refusal.class, () -> groups.add(id, wrong)).getMessage());
+    }
+}

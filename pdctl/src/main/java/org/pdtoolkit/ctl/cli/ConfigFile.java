@@ -1,0 +1,172 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.render.Console;
+
+/**
+ * What the configuration files say: {@code config.toml} of the user, and of the machine for what is
+ * missing there.
+ */
+public final class ConfigFile {
+    private static final Path OF_THE_MACHINE = Path.of("/etc/pdctl/config.toml");
+    private static final String CONTEXTS = "contexts.";
+    private static final String ALIASES = "aliases.";
+    private static final Set<String> OF_A_CONTEXT =
+            Set.of("pd", "cacert", "cert", "key", "timeout", "output", "production");
+
+    private final Console console;
+    private final Map<String, String> texts;
+
+    private ConfigFile(Console console, Map<String, String> texts) {
+        this.console = console;
+        this.texts = texts;
+    }
+
+    public static ConfigFile read(Console console) {
+        List<Path> files = new ArrayList<>();
+        for (Path file : new Path[] {ofTheUser(console), OF_THE_MACHINE}) {
+            if (file != null && Files.exists(file)) {
+                files.add(file);
+            }
+        }
+        ConfigFile config =
+                new ConfigFile(console, files.isEmpty() ? Map.of() : ConfigLayers.read(files));
+        config.check(files);
+        return config;
+    }
+
+    /** Where the user's own is; {@code null} without a home. */
+    public static Path ofTheUser(Console console) {
+        return place(console, "XDG_CONFIG_HOME", ".config", "config.toml");
+    }
+
+    private static Path place(Console console, String variable, String usual, String name) {
+        String base = console.env(variable);
+        if (!base.isEmpty()) {
+            return Path.of(base, "pdctl", name);
+        }
+        String home = console.env("HOME");
+        return home.isEmpty() ? null : Path.of(home, usual, "pdctl", name);
+    }
+
+    private void check(List<Path> files) {
+        for (String key : texts.keySet()) {
+            boolean top = OF_A_CONTEXT.contains(key) || key.equals("context");
+            boolean inContext =
+                    key.startsWith(CONTEXTS)
+                            && OF_A_CONTEXT.contains(key.substring(key.lastIndexOf('.') + 1));
+            if (!top && !inContext && !key.startsWith(ALIASES)) {
+                throw CtlException.usage(
+                        "unknown key '" + key + "' in " + files.get(0),
+                        "'man pdctl' lists the keys under FILES");
+            }
+        }
+    }
+
+    /** A key of a context, else that of the whole file; empty when neither is there. */
+    public String text(String context, String key) {
+        String own = texts.get(CONTEXTS + context + "." + key);
+        return own == null ? texts.getOrDefault(key, "") : own;
+    }
+
+    /** The same for the name of a file, which may begin in the home directory. */
+    String file(String context, String key) {
+        String name = text(context, key);
+        return name.startsWith("~/") ? console.env("HOME") + name.substring(1) : name;
+    }
+
+    /** What the prompt says of a context. */
+    Context context(String name) {
+        return new Context(name, text(name, "production").equals("true"));
+    }
+
+    /** Names of the contexts, in order. */
+    public List<String> contexts() {
+        List<String> names = new ArrayList<>();
+        for (String key : texts.keySet()) {
+            if (key.startsWith(CONTEXTS)) {
+                String name = key.substring(CONTEXTS.length(), key.lastIndexOf('.'));
+                if (!names.contains(name)) {
+                    names.add(name);
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Name to the words it stands for. */
+    public Map<String, String> aliases() {
+        Map<String, String> aliases = new TreeMap<>();
+        texts.forEach(
+                (key, text) -> {
+                    if (key.startsWith(ALIASES)) {
+                        aliases.put(key.substring(ALIASES.length()), text);
+                    }
+                });
+        return aliases;
+    }
+
+    /** The context that counts when no flag names one; empty for none. */
+    String current() {
+        String told = console.env("PDCTL_CONTEXT");
+        if (!told.isEmpty()) {
+            return told;
+        }
+        Path chosen = chosen();
+        try {
+            if (chosen != null && Files.exists(chosen)) {
+                String name = Files.readString(chosen).strip();
+                // It may have been removed from the file since.
+                return contexts().contains(name) ? name : "";
+            }
+        } catch (IOException e) {
+            // Then the file decides.
+        }
+        return texts.getOrDefault("context", "");
+    }
+
+    /** Remembers which context to use from now on. */
+    public void choose(String name) {
+        Path chosen = chosen();
+        try {
+            if (chosen == null) {
+                throw new IOException("there is no home directory");
+            }
+            Files.createDirectories(chosen.getParent());
+            Files.writeString(chosen, name + "\n");
+        } catch (IOException e) {
+            throw CtlException.usage(
+                    "cannot remember the context: " + e.getMessage(),
+                    "pass --context, or set PDCTL_CONTEXT");
+        }
+    }
+
+    private Path chosen() {
+        return place(console, "XDG_STATE_HOME", ".local/state", "context");
+    }
+
+    /**
+     * @throws CtlException when there is no such context
+     */
+    public void require(String context) {
+        List<String> known = contexts();
+        if (!known.contains(context)) {
+            String nearest = Nearest.to(context, known);
+            throw CtlException.usage(
+                    "there is no context '" + context + "'",
+                    !nearest.isEmpty()
+                            ? "did you mean '" + nearest + "'?"
+                            : known.isEmpty()
+                                    ? "make one: pdctl -u URL context add " + context
+                                    : "the contexts are " + String.join(", ", known));
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.util.List;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.Format;
+
+/** The flags that every command takes, and where their values come from otherwise. */
+public final class GlobalOptions {
+    /** Shows what would be sent instead of changing anything. */
+    static final String DRY_RUN = "--dry-run";
+
+    public static final String HELP = "--help";
+
+    /** The command whose {@code --timeout} limits a recovery, as in pd-ctl, and not an answer. */
+    public static final String RECOVERY = "remove-failed-stores";
+
+    private GlobalOptions() {}
+
+    public static void addTo(Node root) {
+        value(root, "ADDR[,ADDR...]", "address of PD; several are tried in order", "-u", "--pd");
+        root.add(
+                new Node.Flag(
+                        List.of("--context"),
+                        "NAME",
+                        "use a cluster that 'pdctl context' lists",
+                        Live.CONTEXTS,
+                        true));
+        value(root, "FILE", "PEM file of trusted authorities", "--cacert");
+        value(root, "FILE", "PEM file of the client certificate", "--cert");
+        value(root, "FILE", "PEM file of its private key", "--key");
+        value(root, "DURATION", "limit for one answer, default 10s", "--timeout");
+        root.add(
+                new Node.Flag(
+                        List.of("-o", "--output"),
+                        "FORMAT",
+                        "table, json, jsonl, yaml, csv, tsv or raw; raw is what pd-ctl prints",
+                        Format.words(),
+                        true));
+        value(root, "EXPR", "what to make of the JSON, in the language of jq", "--jq");
+        value(root, null, "show what would be changed, and change nothing", DRY_RUN);
+        value(root, null, "show the cause of an error", "--debug");
+        value(root, null, "show help", "-h", HELP);
+    }
+
+    private static void value(Node root, String label, String summary, String... names) {
+        root.add(new Node.Flag(List.of(names), label, summary, null, true));
+    }
+
+    /** Flag over the settings of the process (for a line of a shell or script). */
+    public static Settings resolve(Line line, Session session) {
+        Settings base = session.settings();
+        String context = line.last("--context");
+        if (context != null) {
+            ConfigFile config = ConfigFile.read(session.console());
+            config.require(context);
+            base = inContext(config, context);
+        }
+        String pd = line.last("--pd");
+        String cacert = line.last("--cacert");
+        String cert = line.last("--cert");
+        String key = line.last("--key");
+        String timeout = line.path().contains(RECOVERY) ? null : line.last("--timeout");
+        String output = line.last("--output");
+        String jq = line.last("--jq");
+        Connection connection = base.connection();
+        // The same object where nothing is new: comparing two costs more than the rest of this.
+        if (pd != null || cacert != null || cert != null || key != null || timeout != null) {
+            connection =
+                    new Connection(
+                            pd == null ? connection.endpoints() : Endpoint.parseList(pd),
+                            cacert == null ? connection.cacert() : cacert,
+                            cert == null ? connection.cert() : cert,
+                            key == null ? connection.key() : key,
+                            timeout == null
+                                    ? connection.timeout()
+                                    : Durations.parse("--timeout", timeout));
+        }
+        return new Settings(
+                connection,
+                output == null ? base.format() : Format.parse(output),
+                jq == null ? base.jq() : jq,
+                base.debug() || line.has("--debug"),
+                pd == null ? base.context() : Context.NONE);
+    }
+
+    /** Environment over the current context, the configuration files and the defaults. */
+    public static Settings defaults(Console console, ConfigFile config) {
+        String context = config.current();
+        if (!context.isEmpty()) {
+            config.require(context);
+        }
+        String pd = first(console, "", "PDCTL_PD", "PD_ADDR");
+        return settings(
+                first(console, config.text(context, "pd"), "PDCTL_PD", "PD_ADDR"),
+                first(console, config.file(context, "cacert"), "PDCTL_CACERT", "CA_PATH"),
+                first(console, config.file(context, "cert"), "PDCTL_CERT", "CERT_PATH"),
+                first(console, config.file(context, "key"), "PDCTL_KEY", "KEY_PATH"),
+                first(console, config.text(context, "timeout"), "PDCTL_TIMEOUT"),
+                first(console, config.text(context, "output"), "PDCTL_OUTPUT"),
+                pd.isEmpty() ? config.context(context) : Context.NONE);
+    }
+
+    /** A context that was asked for by name: it beats the environment. */
+    public static Settings inContext(ConfigFile config, String context) {
+        return settings(
+                config.text(context, "pd"),
+                config.file(context, "cacert"),
+                config.file(context, "cert"),
+                config.file(context, "key"),
+                config.text(context, "timeout"),
+                config.text(context, "output"),
+                config.context(context));
+    }
+
+    private static Settings settings(
+            String pd,
+            String cacert,
+            String cert,
+            String key,
+            String timeout,
+            String output,
+            Context context) {
+        Connection connection =
+                new Connection(
+                        pd.isEmpty() ? Settings.DEFAULT_ENDPOINTS : Endpoint.parseList(pd),
+                        cacert,
+                        cert,
+                        key,
+                        timeout.isEmpty()
+                                ? Settings.DEFAULT_TIMEOUT
+                                : Durations.parse("the timeout", timeout));
+        Format format = output.isEmpty() ? null : Format.parse(output);
+        return new Settings(connection, format, null, false, context);
+    }
+
+    private static String first(Console console, String otherwise, String... names) {
+        for (String name : names) {
+            String value = console.env(name);
+            if (!value.isEmpty()) {
+                return value;
+            }
+        }
+        return otherwise;
+    }
+}

@@ -1,0 +1,2 @@
+/** Commands for the cluster as a whole. */
+package org.pdtoolkit.ctl.command.cluster;

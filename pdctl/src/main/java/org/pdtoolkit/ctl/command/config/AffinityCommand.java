@@ -1,0 +1,130 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code config affinity}: tables whose regions lie together, on the same stores. */
+final class AffinityCommand {
+    private static final String GROUPS = "/pd/api/v2/affinity-groups";
+    private static final String UPDATE =
+            "pdctl config affinity update --table-id 100 --leader 1 --voters 1,2,3";
+
+    private AffinityCommand() {}
+
+    static Node node() {
+        return Node.group("affinity", "Keeps the regions of a table on the same stores.")
+                .with(
+                        table(
+                                        Node.command(
+                                                "show",
+                                                "Shows one group or all.",
+                                                AffinityCommand::show))
+                                .example("pdctl config affinity show --table-id 100"))
+                .with(
+                        table(
+                                        Confirmation.flag(
+                                                Node.command(
+                                                        "delete",
+                                                        "Lets the regions of a table part.",
+                                                        AffinityCommand::delete)))
+                                .flag("--force", "although the group still has key ranges")
+                                .example("pdctl config affinity delete --table-id 100 --force"))
+                .with(
+                        table(
+                                        Node.command(
+                                                "update",
+                                                "Says on which stores they lie.",
+                                                AffinityCommand::update))
+                                .option("--leader", "STORE", "where all leaders are", Live.STORES)
+                                .option("--voters", "STORE,...", "where all voters are")
+                                .example(UPDATE));
+    }
+
+    private static Node table(Node node) {
+        return node.option("--table-id", "ID", "the table")
+                .option("--partition-id", "ID", "one of its partitions");
+    }
+
+    private static long id(Invocation call, String flag) {
+        String text = call.option(flag);
+        return text == null ? 0 : store(text, flag);
+    }
+
+    private static long store(String text, String flag) {
+        try {
+            return Long.parseUnsignedLong(text.strip());
+        } catch (NumberFormatException e) {
+            throw CtlException.usage(
+                    "'" + text + "' is not an id; " + flag + " takes numbers",
+                    "for example: " + UPDATE);
+        }
+    }
+
+    /** Groups are named by TiDB. */
+    private static String group(Invocation call) {
+        String table = Long.toUnsignedString(id(call, "--table-id"));
+        if (table.equals("0")) {
+            throw CtlException.usage("--table-id is required", "for example: " + UPDATE);
+        }
+        String partition = Long.toUnsignedString(id(call, "--partition-id"));
+        return partition.equals("0") ? "_tidb_t_" + table : "_tidb_pt_" + table + "_p" + partition;
+    }
+
+    private static void show(Invocation call) {
+        boolean one = call.option("--table-id") != null;
+        String path = one ? GROUPS + "/" + group(call) : GROUPS;
+        Object tree = Json.parse(call.client().get("get the groups", path).body());
+        call.show(View.body(Json.pretty(one ? tree : Json.field(tree, "affinity_groups"))));
+    }
+
+    private static void delete(Invocation call) {
+        String group = group(call);
+        String force = call.flag("--force") ? "?force=true" : "";
+        Confirmation.ask(
+                call,
+                "the regions of " + group + " will be kept together no longer",
+                call.option("--table-id"));
+        call.client().delete("delete the group", GROUPS + "/" + group + force);
+        String done = "Affinity group " + group + " deleted";
+        call.show(Deeds.said(done, done + "\n"));
+    }
+
+    private static void update(Invocation call) {
+        String group = group(call);
+        long leader = id(call, "--leader");
+        if (leader == 0) {
+            throw CtlException.usage("leader is required", "for example: " + UPDATE);
+        }
+        String voters = call.option("--voters") == null ? "" : call.option("--voters");
+        List<Json.Num> stores =
+                Arrays.stream(voters.split(","))
+                        .filter(text -> !text.isBlank())
+                        .map(text -> number(store(text, "--voters")))
+                        .toList();
+        if (stores.isEmpty()) {
+            throw CtlException.usage("voters is required", "for example: " + UPDATE);
+        }
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("leader_store_id", number(leader));
+        body.put("voter_store_ids", stores);
+        Request request =
+                new Request("place the group", "PUT", GROUPS + "/" + group, Json.compact(body));
+        Object placed = Json.parse(call.client().call(request).body());
+        call.show(View.body(Json.pretty(placed)));
+    }
+
+    private static Json.Num number(long id) {
+        return new Json.Num(Long.toUnsignedString(id));
+    }
+}

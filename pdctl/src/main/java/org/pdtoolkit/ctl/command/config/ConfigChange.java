@@ -1,0 +1,173 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Arguments;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+
+/** {@code config set} and {@code config delete}. */
+final class ConfigChange {
+    static final String MIDDLEWARE = "/pd/api/v1/service-middleware/config";
+
+    private static final String CHANGE = "change the settings";
+    private static final String REPLICAS = "max-replicas";
+    private static final List<String> MODES = List.of("majority", "dr-auto-sync");
+    private static final List<String> SERVICES = List.of("audit", "rate-limit", "grpc-rate-limit");
+    private static final List<String> LIMITS = List.of("qps", "concurrency");
+
+    private ConfigChange() {}
+
+    static Node set() {
+        return Node.command("set", "Changes a setting for all members.", ConfigChange::setItem)
+                .optional("KEY", "a setting, with or without its section", Live.SETTINGS)
+                .optional("VALUE", "a number, true, false or a text", List.of())
+                .dashedArguments()
+                .example(
+                        "pdctl config set leader-schedule-limit 8",
+                        "pdctl config set schedule.max-merge-region-size 54")
+                .with(
+                        property("set", "Says what stores with a label must not do.")
+                                .example("pdctl config set label-property reject-leader zone z1"))
+                .with(
+                        Node.command(
+                                        "cluster-version",
+                                        "Sets the version that all stores must have.",
+                                        ConfigChange::setVersion)
+                                .argument("VERSION", "such as 8.5.0")
+                                .example("pdctl config set cluster-version 8.5.0"))
+                .with(mode())
+                .with(middleware());
+    }
+
+    private static void setItem(Invocation call) {
+        Arguments.require(call, "pdctl config set leader-schedule-limit 8", "KEY", "VALUE");
+        String key = call.argument(0);
+        Object value = Values.numberOrText(call.argument(1));
+        if (key.equals(REPLICAS) && value instanceof Json.Num wanted) {
+            warnOfFewer(call, wanted);
+        }
+        call.client().post(CHANGE, Pages.CONFIG, Json.compact(Map.of(key, value)));
+        call.success(Map.of("key", key, "value", value));
+    }
+
+    private static void warnOfFewer(Invocation call, Json.Num wanted) {
+        String body = call.client().get("get the settings", "/pd/api/v1/config/replicate").body();
+        if (Json.field(Json.parse(body), REPLICAS) instanceof Json.Num now
+                && Double.parseDouble(wanted.text()) < Double.parseDouble(now.text())) {
+            call.note(
+                    "fewer replicas than now ("
+                            + now
+                            + ") survive fewer lost stores; 'pdctl config set max-replicas "
+                            + now
+                            + "' takes it back");
+        }
+    }
+
+    static Node delete() {
+        return Node.group("delete", "Takes a setting back.")
+                .with(
+                        property("delete", "Forgets what stores with a label must not do.")
+                                .example(
+                                        "pdctl config delete label-property reject-leader"
+                                                + " zone z1"));
+    }
+
+    private static Node property(String action, String summary) {
+        return Node.command("label-property", summary, call -> changeProperty(call, action))
+                .argument("TYPE", "what is forbidden", List.of("reject-leader"))
+                .argument("LABEL", "key of a store's label", Live.LABELS)
+                .argument("VALUE", "its value");
+    }
+
+    private static void changeProperty(Invocation call, String action) {
+        Map<String, Object> body = new TreeMap<>();
+        body.put("action", action);
+        body.put("type", call.argument(0));
+        body.put("label-key", call.argument(1));
+        body.put("label-value", call.argument(2));
+        Deeds.post(call, CHANGE, Pages.CONFIG + "/label-property", body);
+    }
+
+    private static void setVersion(Invocation call) {
+        Map<String, String> body = Map.of("cluster-version", call.argument(0));
+        Deeds.post(call, CHANGE, Pages.CONFIG + "/cluster-version", body);
+    }
+
+    private static Node mode() {
+        return Node.command("replication-mode", "Sets how sites agree.", ConfigChange::setMode)
+                .argument("MODE", "majority or dr-auto-sync", MODES)
+                .optional("KEY", "one of the mode's own settings", List.of())
+                .optional("VALUE", "its value", List.of())
+                .example(
+                        "pdctl config set replication-mode dr-auto-sync",
+                        "pdctl config set replication-mode dr-auto-sync label-key zone");
+    }
+
+    private static void setMode(Invocation call) {
+        List<String> words = call.arguments();
+        String path = Pages.CONFIG + "/replication-mode";
+        if (words.size() == 1) {
+            Deeds.post(call, CHANGE, path, Map.of("replication-mode", words.get(0)));
+            return;
+        }
+        String example = "pdctl config set replication-mode dr-auto-sync dr-replicas 1";
+        if (words.size() == 2) {
+            throw CtlException.usage(
+                    "the value of " + words.get(1) + " is missing", "for example: " + example);
+        }
+        String key = words.get(1);
+        Object value =
+                key.endsWith("-replicas")
+                        ? Values.number(words.get(2), "number of replicas", example)
+                        : words.get(2);
+        Deeds.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
+    }
+
+    private static Node middleware() {
+        return Node.command(
+                        "service-middleware",
+                        "Sets audit and limits of requests.",
+                        ConfigChange::setMiddleware)
+                .argument("SERVICE", "audit, rate-limit or grpc-rate-limit", SERVICES)
+                .argument("KEY", "a setting of it; with a limit, the name of the call")
+                .argument("VALUE", "its value; with a limit, qps or concurrency", LIMITS)
+                .optional("LIMIT", "at most so many; 0: no limit", List.of())
+                .example(
+                        "pdctl config set service-middleware audit enable-audit true",
+                        "pdctl config set service-middleware rate-limit GetRegions qps 100");
+    }
+
+    private static void setMiddleware(Invocation call) {
+        List<String> words = call.arguments();
+        String service = words.get(0);
+        if (words.size() == 3) {
+            Map<String, String> body = Map.of(service + "." + words.get(1), words.get(2));
+            Deeds.post(call, CHANGE, MIDDLEWARE, body);
+            return;
+        }
+        String example = "pdctl config set service-middleware rate-limit GetRegions qps 100";
+        if (!LIMITS.contains(words.get(2)) || !SERVICES.subList(1, 3).contains(service)) {
+            throw CtlException.usage(
+                    "'"
+                            + String.join(" ", words)
+                            + "' is no limit; expected rate-limit or"
+                            + " grpc-rate-limit, a call, and qps or concurrency",
+                    "for example: " + example);
+        }
+        Map<String, Object> body = new TreeMap<>();
+        body.put("label", words.get(1));
+        body.put(words.get(2), Values.number(words.get(3), "limit", example));
+        if (service.equals("rate-limit")) {
+            body.put("type", "label");
+        }
+        Deeds.post(call, CHANGE, MIDDLEWARE + "/" + service, body);
+    }
+}

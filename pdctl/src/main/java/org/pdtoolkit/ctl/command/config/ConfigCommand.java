@@ -1,0 +1,92 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code config}: the settings that all members share. */
+public final class ConfigCommand {
+
+    static final String FROM_PD = "--from_pd";
+    private static final String GET = "get the settings";
+
+    /** Settings of the schedule that have pages of their own, or that nobody should need. */
+    private static final Set<String> HIDDEN =
+            Set.of(
+                    "schedulers-v2",
+                    "store-limit",
+                    "enable-remove-down-replica",
+                    "enable-replace-offline-replica",
+                    "enable-make-up-replica",
+                    "enable-remove-extra-replica",
+                    "enable-location-replacement",
+                    "enable-one-way-merge",
+                    "enable-debug-metrics",
+                    "store-limit-mode",
+                    "scheduler-max-waiting-operator");
+
+    private ConfigCommand() {}
+
+    public static Node node() {
+        return Node.group("config", "Shows and changes the settings of the cluster.")
+                .with(show())
+                .with(ConfigChange.set())
+                .with(ConfigChange.delete())
+                .with(PlacementRules.node())
+                .with(AffinityCommand.node());
+    }
+
+    private static Node show() {
+        return fromPd(Node.command("show", "Shows what steers the regions.", ConfigCommand::main))
+                .example("pdctl config show", "pdctl config show schedule")
+                .with(fromPd(part("all", "Shows all settings of the leader.", "")))
+                .with(fromPd(part("schedule", "Shows how regions are scheduled.", "/schedule")))
+                .with(fromPd(part("replication", "Shows how many replicas.", "/replicate")))
+                .with(part("label-property", "Shows what labels forbid.", "/label-property"))
+                .with(part("cluster-version", "Shows the cluster's version.", "/cluster-version"))
+                .with(part("replication-mode", "Shows how sites agree.", "/replication-mode"))
+                .with(part("server", "Shows the settings of PD itself.", "/pd-server"))
+                .with(
+                        Pages.node(
+                                        "service-middleware",
+                                        "Shows audit and limits of requests.",
+                                        GET,
+                                        ConfigChange.MIDDLEWARE)
+                                .example("pdctl config show service-middleware"));
+    }
+
+    private static Node part(String name, String summary, String page) {
+        return Node.command(name, summary, call -> Pages.show(call, request(call, page)))
+                .example("pdctl config show " + name);
+    }
+
+    static Node fromPd(Node node) {
+        return node.flag(FROM_PD, "PD answers itself, also where a scheduling service runs");
+    }
+
+    static Request request(Invocation call, String page) {
+        Request request = new Request(GET, "GET", Pages.CONFIG + page, null);
+        return call.flag(FROM_PD)
+                ? request.with("X-Forbidden-Forward-To-Microservice", "true")
+                : request;
+    }
+
+    private static void main(Invocation call) {
+        Object all = Json.parse(call.client().call(request(call, "")).body());
+        Map<String, Object> shown = new TreeMap<>();
+        for (String part : List.of("replication", "schedule")) {
+            shown.put(part, Pages.sorted(Json.field(all, part)));
+        }
+        if (shown.get("schedule") instanceof Map<?, ?> schedule) {
+            schedule.keySet().removeAll(HIDDEN);
+        }
+        call.show(View.body(Json.pretty(shown)));
+    }
+}

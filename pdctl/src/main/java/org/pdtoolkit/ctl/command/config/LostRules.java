@@ -1,0 +1,62 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Json;
+
+/** Placement rules that a file does away with: a person sees their names before they are gone. */
+final class LostRules {
+    private static final int NAMED_MAX = 5;
+
+    private LostRules() {}
+
+    /**
+     * Asks before groups are replaced, if rules of today are missing in the new ones.
+     *
+     * @param groups as the file has them
+     * @param others whether groups that the file does not name stay
+     */
+    static void ask(Invocation call, List<?> groups, boolean others) {
+        if (!Confirmation.asks(call)) {
+            return;
+        }
+        Map<String, Set<String>> kept = new HashMap<>();
+        for (Object group : groups) {
+            Set<String> rules = kept.computeIfAbsent(group(group), name -> new HashSet<>());
+            Json.list(group, "rules").forEach(rule -> rules.add(Json.text(rule, "id")));
+        }
+        List<String> lost = new ArrayList<>();
+        String now = call.client().get(RuleGroups.GET, RuleGroups.BUNDLES).body();
+        for (Object group : Json.parse(now) instanceof List<?> all ? all : List.of()) {
+            String name = group(group);
+            Set<String> stay = kept.getOrDefault(name, Set.of());
+            for (Object rule : Json.list(group, "rules")) {
+                String id = Json.text(rule, "id");
+                if (!stay.contains(id) && (kept.containsKey(name) || !others)) {
+                    lost.add(name + "/" + id);
+                }
+            }
+        }
+        ask(call, lost);
+    }
+
+    private static String group(Object group) {
+        return Json.text(group, "group_id");
+    }
+
+    /** Asks before these are deleted; there may be none. */
+    static void ask(Invocation call, List<String> lost) {
+        if (!lost.isEmpty()) {
+            int named = Math.min(lost.size(), NAMED_MAX);
+            String names = String.join(", ", lost.subList(0, named));
+            String more = lost.size() > named ? " and " + (lost.size() - named) + " more" : "";
+            Confirmation.ask(call, "rules will be deleted: " + names + more, "delete");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+
+/** {@code config placement-rules}: where replicas must be. */
+final class PlacementRules {
+    private static final String SWITCH = "switch the placement rules";
+
+    private PlacementRules() {}
+
+    static Node node() {
+        return Node.group("placement-rules", "Shows and changes where replicas must be.")
+                .with(
+                        Node.command("enable", "Lets the rules count.", call -> enable(call, true))
+                                .example("pdctl config placement-rules enable"))
+                .with(
+                        Node.command(
+                                        "disable",
+                                        "Lets max-replicas and location-labels count instead.",
+                                        call -> enable(call, false))
+                                .example("pdctl config placement-rules disable"))
+                .with(
+                        chosen(Node.command("show", "Shows the rules.", PlacementRules::show))
+                                .flag("--detail", "with --region: which peer fits which rule")
+                                .example(
+                                        "pdctl config placement-rules show",
+                                        "pdctl config placement-rules show --region 2 --detail"))
+                .with(
+                        chosen(
+                                        Node.command(
+                                                "load",
+                                                "Writes the rules to a file.",
+                                                PlacementRules::load))
+                                .option("--out", "FILE", "default rules.json; it is replaced")
+                                .example("pdctl config placement-rules load --out rules.json"))
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "save",
+                                                "Sets the rules of a file.",
+                                                PlacementRules::save))
+                                .option("--in", "FILE", "default rules.json")
+                                .about(
+                                        "A rule with a count of 0 is deleted; rules that the file"
+                                                + " does not name stay.")
+                                .example("pdctl config placement-rules save --in rules.json"))
+                .with(RuleGroups.groups())
+                .with(RuleGroups.bundles());
+    }
+
+    private static void enable(Invocation call, boolean enabled) {
+        // A text, not a truth: that is how PD reads it.
+        Map<String, String> body = Map.of("enable-placement-rules", Boolean.toString(enabled));
+        call.client().post(SWITCH, Pages.CONFIG, Json.compact(body));
+        call.success(body);
+    }
+
+    private static Node chosen(Node node) {
+        return ConfigCommand.fromPd(
+                node.option("--group", "GROUP", "only the rules of this group")
+                        .option("--id", "RULE", "with --group: only this rule")
+                        .option("--region", "ID", "only the rules that a region follows"));
+    }
+
+    /** The page with the rules that the flags choose. */
+    private static String page(Invocation call) {
+        String group = call.option("--group");
+        String rule = call.option("--id");
+        String region = call.option("--region");
+        String example = "for example: pdctl config placement-rules show --group pd --id default";
+        if (region != null) {
+            if (group != null || rule != null) {
+                throw CtlException.usage("--region stands without --group and --id", example);
+            }
+            String id =
+                    Ids.decimal(
+                            region, "region id", "pdctl config placement-rules show --region 2");
+            return "/rules/region/" + id + (call.flag("--detail") ? "/detail" : "");
+        }
+        if (group == null) {
+            if (rule != null) {
+                throw CtlException.usage("--id needs --group: a rule belongs to a group", example);
+            }
+            return "/rules";
+        }
+        String segment = Pages.segment(group);
+        return rule == null
+                ? "/rules/group/" + segment
+                : "/rule/" + segment + "/" + Pages.segment(rule);
+    }
+
+    private static void show(Invocation call) {
+        Pages.show(call, ConfigCommand.request(call, page(call)));
+    }
+
+    private static void load(Invocation call) {
+        String body = call.client().call(ConfigCommand.request(call, page(call))).body();
+        // A file is a list, also with one rule, so that it can be saved again.
+        String list = call.option("--id") == null ? body : "[\n" + body + "]\n";
+        UserFiles.write(call, "rules", fileOr(call, "--out", "rules.json"), list);
+    }
+
+    static String fileOr(Invocation call, String option, String usual) {
+        return call.option(option) == null ? usual : UserFiles.named(call, call.option(option));
+    }
+
+    private static void save(Invocation call) {
+        String file = fileOr(call, "--in", "rules.json");
+        if (!(Json.parse(UserFiles.json(file)) instanceof List<?> rules)) {
+            throw CtlException.usage(
+                    file + " is not a list of rules",
+                    "'pdctl config placement-rules load --out FILE' writes one");
+        }
+        List<Object> changes = new ArrayList<>();
+        List<String> deleted = new ArrayList<>();
+        for (Object rule : rules) {
+            int count = count(file, rule);
+            if (count >= 0 && rule instanceof Map<?, ?> fields) {
+                Map<Object, Object> change = new LinkedHashMap<>(fields);
+                change.put("action", count == 0 ? "del" : "add");
+                changes.add(change);
+                if (count == 0) {
+                    deleted.add(Json.text(rule, "group_id") + "/" + Json.text(rule, "id"));
+                }
+            }
+        }
+        LostRules.ask(call, deleted);
+        call.client().post("save the rules", Pages.CONFIG + "/rules/batch", Json.compact(changes));
+        call.success(Map.of("rules", changes.size()));
+    }
+
+    /** The sign of a rule's count; a missing one is 0. */
+    private static int count(String file, Object rule) {
+        Object count = Json.field(rule, "count");
+        if (!(rule instanceof Map) || count != null && !(count instanceof Json.Num)) {
+            throw CtlException.usage(
+                    file + " has an entry that is not a rule: " + Json.compact(rule),
+                    "'pdctl config placement-rules load --out FILE' writes such a file");
+        }
+        return count == null ? 0 : new BigDecimal(count.toString()).signum();
+    }
+}

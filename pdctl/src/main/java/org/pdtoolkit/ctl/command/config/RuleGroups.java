@@ -1,0 +1,150 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+
+/** Groups of placement rules: their rank, and all their rules at once as bundles. */
+final class RuleGroups {
+    static final String GET = "get the rule groups";
+    static final String BUNDLES = Pages.CONFIG + "/placement-rule";
+    private static final String RULES = "pdctl config placement-rules ";
+
+    private RuleGroups() {}
+
+    static Node groups() {
+        return Node.group("rule-group", "Shows and ranks groups of rules.")
+                .with(
+                        Node.command("show", "Shows the groups, or one.", RuleGroups::show)
+                                .optional("GROUP", "a group; none: all", Live.RULE_GROUPS)
+                                .example(RULES + "rule-group show"))
+                .with(
+                        Node.command("set", "Ranks a group.", RuleGroups::set)
+                                .argument("GROUP", "a group", Live.RULE_GROUPS)
+                                .argument("INDEX", "its rank; later groups are looked at later")
+                                .argument(
+                                        "OVERRIDE",
+                                        "whether it puts the groups before it out of force",
+                                        List.of("true", "false"))
+                                .example(RULES + "rule-group set pd 100 true"))
+                .with(delete("rule-group"));
+    }
+
+    private static void show(Invocation call) {
+        List<String> words = call.arguments();
+        String page =
+                words.isEmpty() ? "/rule_groups" : "/rule_group/" + Pages.segment(words.get(0));
+        Pages.show(call, GET, Pages.CONFIG + page);
+    }
+
+    private static void set(Invocation call) {
+        String example = RULES + "rule-group set pd 100 true";
+        Map<String, Object> body = new TreeMap<>();
+        body.put("id", call.argument(0));
+        body.put("index", Values.number(call.argument(1), "rank", example));
+        body.put("override", Values.truth(call.argument(2), example));
+        Deeds.post(call, "rank the group", Pages.CONFIG + "/rule_group", body);
+    }
+
+    private static Node delete(String parent) {
+        return Confirmation.flag(
+                        Node.command(
+                                "delete", "Deletes a group with its rules.", RuleGroups::delete))
+                .argument("GROUP", "a group", Live.RULE_GROUPS)
+                .flag("--regexp", "GROUP is a regular expression: all groups that match")
+                .example(RULES + parent + " delete pd");
+    }
+
+    private static void delete(Invocation call) {
+        String path = BUNDLES + "/" + Pages.segment(call.argument(0));
+        String query = call.flag("--regexp") ? "?regexp" : "";
+        String what = call.flag("--regexp") ? "every group that matches " : "the group ";
+        Confirmation.ask(
+                call,
+                what + call.argument(0) + " will be deleted with all its rules",
+                call.argument(0));
+        Deeds.tell(call, call.client().delete("delete the group", path + query));
+    }
+
+    static Node bundles() {
+        return Node.group("rule-bundle", "Shows and changes whole groups of rules.")
+                .with(
+                        Node.command("get", "Shows a group with its rules.", RuleGroups::get)
+                                .argument("GROUP", "a group", Live.RULE_GROUPS)
+                                .option("--out", "FILE", "write it to this file instead")
+                                .example(RULES + "rule-bundle get pd"))
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "set",
+                                                "Sets the group in a file.",
+                                                RuleGroups::setBundle))
+                                .option("--in", "FILE", "default group.json")
+                                .example(RULES + "rule-bundle set --in group.json"))
+                .with(delete("rule-bundle"))
+                .with(
+                        Node.command("load", "Writes all groups to a file.", RuleGroups::load)
+                                .option("--out", "FILE", "default rules.json; it is replaced")
+                                .example(RULES + "rule-bundle load --out rules.json"))
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "save",
+                                                "Sets the groups of a file.",
+                                                RuleGroups::save))
+                                .option("--in", "FILE", "default rules.json")
+                                .flag("--partial", "keep the groups that the file does not name")
+                                .example(RULES + "rule-bundle save --in rules.json --partial"));
+    }
+
+    private static void get(Invocation call) {
+        String path = BUNDLES + "/" + Pages.segment(call.argument(0));
+        if (call.option("--out") == null) {
+            Pages.show(call, GET, path);
+        } else {
+            write(call, UserFiles.named(call, call.option("--out")), path);
+        }
+    }
+
+    private static void load(Invocation call) {
+        write(call, PlacementRules.fileOr(call, "--out", "rules.json"), BUNDLES);
+    }
+
+    private static void write(Invocation call, String file, String path) {
+        UserFiles.write(call, "rule group", file, call.client().get(GET, path).body());
+    }
+
+    private static void setBundle(Invocation call) {
+        String file = PlacementRules.fileOr(call, "--in", "group.json");
+        String text = UserFiles.json(file);
+        Object bundle = Json.parse(text);
+        String group = Json.text(bundle, "group_id");
+        if (group.isEmpty()) {
+            throw CtlException.usage(
+                    file + " is not a group of rules: it has no group_id",
+                    "'" + RULES + "rule-bundle get GROUP --out FILE' writes one");
+        }
+        String path = BUNDLES + "/" + Pages.segment(group);
+        LostRules.ask(call, List.of(bundle), true);
+        Deeds.tell(call, call.client().post("save the group", path, text));
+    }
+
+    private static void save(Invocation call) {
+        String text = UserFiles.json(PlacementRules.fileOr(call, "--in", "rules.json"));
+        boolean partial = call.flag("--partial");
+        String path = BUNDLES + (partial ? "?partial=true" : "");
+        LostRules.ask(
+                call, Json.parse(text) instanceof List<?> groups ? groups : List.of(), partial);
+        Deeds.tell(call, call.client().post("save the groups", path, text));
+    }
+}

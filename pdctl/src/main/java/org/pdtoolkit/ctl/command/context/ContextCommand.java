@@ -1,0 +1,173 @@
+package org.pdtoolkit.ctl.command.context;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.MarkedText;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code context}: clusters that have a name, so that nobody types their addresses and files. */
+public final class ContextCommand {
+    private static final String PRODUCTION = "--production";
+
+    private ContextCommand() {}
+
+    public static Node node() {
+        return Node.command("context", "Lists the clusters that have a name.", ContextCommand::list)
+                .about(
+                        "A context is an address with its TLS files, kept in"
+                                + " ~/.config/pdctl/config.toml. --context NAME uses it once.")
+                .example("pdctl context", "pdctl --context test member")
+                .with(
+                        Node.command("use", "Uses a cluster from now on.", ContextCommand::use)
+                                .argument("NAME", "a context", Live.CONTEXTS)
+                                .example("pdctl context use test"))
+                .with(
+                        Node.command("add", "Gives a cluster a name.", ContextCommand::add)
+                                .argument("NAME", "letters, digits, - and _")
+                                .flag(PRODUCTION, "warn in the prompt: a mistake hurts others")
+                                .about("It keeps the address and the TLS files of the same line.")
+                                .example(
+                                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
+                                                + " prod --production"))
+                .with(
+                        Node.command("remove", "Forgets a cluster.", ContextCommand::remove)
+                                .argument("NAME", "a context", Live.CONTEXTS)
+                                .example("pdctl context remove test"));
+    }
+
+    private static void list(Invocation call) {
+        ConfigFile config = ConfigFile.read(call.session().console());
+        String current = call.session().settings().context().name();
+        List<Map<String, Object>> contexts = new ArrayList<>();
+        for (String name : config.contexts()) {
+            Map<String, Object> context = new LinkedHashMap<>();
+            context.put("name", name);
+            context.put("current", name.equals(current));
+            context.put("production", config.text(name, "production").equals("true"));
+            context.put("pd", config.text(name, "pd"));
+            contexts.add(context);
+        }
+        call.show(new ContextView(contexts));
+    }
+
+    private static void use(Invocation call) {
+        ConfigFile config = ConfigFile.read(call.session().console());
+        String name = call.argument(0);
+        config.require(name);
+        config.choose(name);
+        call.session().use(GlobalOptions.inContext(config, name));
+        call.success(Map.of("context", name));
+    }
+
+    private static void add(Invocation call) {
+        String name = call.argument(0);
+        ConfigFile config = ConfigFile.read(call.session().console());
+        if (!name.matches("[A-Za-z0-9_-]+") || config.contexts().contains(name)) {
+            throw CtlException.usage(
+                    "'" + name + "' " + (name.matches("[A-Za-z0-9_-]+") ? "exists" : "is no name"),
+                    "choose letters, digits, - and _; 'pdctl context' lists the names in use");
+        }
+        Path file = ConfigFile.ofTheUser(call.session().console());
+        try {
+            if (file == null) {
+                throw new IOException("there is no home directory");
+            }
+            Files.createDirectories(file.getParent());
+            // Appended, so that comments and order of the file stay.
+            MarkedText.append(
+                    file, section(name, call.settings().connection(), call.flag(PRODUCTION)));
+        } catch (IOException e) {
+            throw CtlException.usage(
+                    "cannot write the configuration file: " + e.getMessage(),
+                    "check that it is yours and that the disk has room");
+        }
+        call.success(Map.of("context", name, "file", file.toString()));
+    }
+
+    private static void remove(Invocation call) {
+        String name = call.argument(0);
+        ConfigFile config = ConfigFile.read(call.session().console());
+        config.require(name);
+        Path file = ConfigFile.ofTheUser(call.session().console());
+        boolean removed;
+        try {
+            removed = file != null && ConfigEdit.remove(file, name);
+        } catch (IOException e) {
+            throw CtlException.usage(
+                    "cannot write the configuration file: " + e.getMessage(),
+                    "check that it is yours and that the disk has room");
+        }
+        if (!removed) {
+            throw CtlException.usage(
+                    "'" + name + "' has no table [contexts." + name + "] in " + file,
+                    "remove it where it stands, perhaps in /etc/pdctl/config.toml");
+        }
+        // With the address it can be added again.
+        call.success(Map.of("context", name, "pd", config.text(name, "pd")));
+    }
+
+    private static String section(String name, Connection connection, boolean production) {
+        List<String> urls = new ArrayList<>();
+        for (Endpoint endpoint : connection.endpoints()) {
+            urls.add(endpoint.toString());
+        }
+        StringBuilder text = new StringBuilder("\n[contexts." + name + "]\n");
+        add(text, "pd", String.join(",", urls));
+        add(text, "cacert", absolute(connection.cacert()));
+        add(text, "cert", absolute(connection.cert()));
+        add(text, "key", absolute(connection.key()));
+        return text.append(production ? "production = true\n" : "").toString();
+    }
+
+    private static String absolute(String file) {
+        return file.isEmpty() ? "" : Path.of(file).toAbsolutePath().toString();
+    }
+
+    private static void add(StringBuilder text, String key, String value) {
+        if (!value.isEmpty()) {
+            // A string of JSON is one of TOML too.
+            text.append(key).append(" = ").append(Json.compact(value)).append('\n');
+        }
+    }
+
+    private record ContextView(List<Map<String, Object>> tree) implements View {
+        @Override
+        public String raw() {
+            return Json.pretty(tree);
+        }
+
+        @Override
+        public boolean humanOnTerminal() {
+            return true;
+        }
+
+        @Override
+        public Table table() {
+            List<List<String>> rows = new ArrayList<>();
+            for (Map<String, Object> context : tree) {
+                rows.add(
+                        List.of(
+                                context.get("name").toString(),
+                                context.get("current").equals(true) ? "current" : "",
+                                context.get("production").equals(true) ? "production" : "",
+                                context.get("pd").toString()));
+            }
+            return new Table(List.of("NAME", "USE", "KIND", "PD"), rows);
+        }
+    }
+}

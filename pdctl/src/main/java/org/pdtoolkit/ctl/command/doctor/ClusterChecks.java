@@ -1,0 +1,153 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/** Asks the cluster as a whole: quorum, leader, stores and replicas. */
+final class ClusterChecks {
+    private static final double FULL_SHARE = 0.8;
+
+    private final PdClient client;
+    private final Members members;
+    private final Checkup checkup;
+
+    ClusterChecks(PdClient client, Members members, Checkup checkup) {
+        this.client = client;
+        this.members = members;
+        this.checkup = checkup;
+    }
+
+    void run() {
+        if (!quorum()) {
+            // Without a leader nobody knows the rest.
+            return;
+        }
+        priorities();
+        try {
+            stores();
+            replicas();
+        } catch (CtlException e) {
+            if (e.getMessage().contains("ErrNotBootstrapped")) {
+                checkup.ok("stores", "no store has joined yet");
+            } else {
+                checkup.failed("stores", e.getMessage(), e.hint());
+            }
+        }
+    }
+
+    private Object tree(String what, String path) {
+        return Json.parse(client.get(what, "/pd/api/v1/" + path).body());
+    }
+
+    private boolean quorum() {
+        List<String> ill = new ArrayList<>();
+        String body = client.getLocal("get the health", "/pd/api/v1/health").body();
+        int all = 0;
+        if (Json.parse(body) instanceof List<?> healths) {
+            all = healths.size();
+            for (Object health : healths) {
+                if (!Json.text(health, "health").equals("true")) {
+                    ill.add(Json.text(health, "name"));
+                }
+            }
+        }
+        String counted = all - ill.size() + " of " + all + " members are healthy";
+        boolean majority = 2 * ill.size() < all;
+        if (!majority || members.leader().isEmpty()) {
+            checkup.failed(
+                    "quorum",
+                    counted + (majority ? ", but there is no leader" : "; that is no majority"),
+                    majority
+                            ? "look into their logs for elections that fail"
+                            : "start " + String.join(", ", ill));
+            return false;
+        }
+        int spare = (all - 1) / 2 - ill.size();
+        if (ill.isEmpty()) {
+            checkup.ok("quorum", counted + ", " + members.leader() + " leads");
+        } else {
+            checkup.warning(
+                    "quorum",
+                    counted + ": not " + String.join(", ", ill),
+                    "start it again: "
+                            + (spare == 0
+                                    ? "one more failure stops the cluster"
+                                    : "no more than " + spare + " others may fail"));
+        }
+        return true;
+    }
+
+    private void priorities() {
+        long own = members.priorityOf(members.leader());
+        for (Members.Member member : members.members()) {
+            if (member.leaderPriority() > own) {
+                checkup.warning(
+                        "priorities",
+                        member.name() + " should lead, but " + members.leader() + " does",
+                        "it takes over within a minute unless it lags behind or cannot write");
+                return;
+            }
+        }
+    }
+
+    private void stores() {
+        Map<String, List<String>> states = new LinkedHashMap<>();
+        List<String> full = new ArrayList<>();
+        List<?> stores = Json.list(tree("get the stores", "stores"), "stores");
+        for (Object item : stores) {
+            Object store = Json.field(item, "store");
+            Object status = Json.field(item, "status");
+            String id = Json.text(store, "id");
+            states.computeIfAbsent(Json.text(store, "state_name"), s -> new ArrayList<>()).add(id);
+            double capacity = Sizes.bytes(Json.text(status, "capacity"));
+            double free = Sizes.bytes(Json.text(status, "available"));
+            if (capacity > 0 && free < (1 - FULL_SHARE) * capacity) {
+                full.add(id);
+            }
+        }
+        int up = states.getOrDefault("Up", List.of()).size();
+        List<String> silent = new ArrayList<>(states.getOrDefault("Down", List.of()));
+        silent.addAll(states.getOrDefault("Disconnected", List.of()));
+        if (silent.isEmpty()) {
+            checkup.ok("stores", up + " of " + stores.size() + " are up, none is silent");
+        } else {
+            checkup.failed(
+                    "stores",
+                    "no heartbeats from store " + String.join(", ", silent),
+                    "start it again, or 'pdctl store delete " + silent.get(0) + "' to replace it");
+        }
+        if (!full.isEmpty()) {
+            checkup.warning(
+                    "space",
+                    "less than a fifth is free on store " + String.join(", ", full),
+                    "add stores or disks: PD soon stops moving regions there");
+        }
+    }
+
+    private void replicas() {
+        String text = Json.text(tree("get the settings", "config/replicate"), "max-replicas");
+        List<String> wrong = new ArrayList<>();
+        for (String kind : List.of("miss-peer", "down-peer", "pending-peer")) {
+            String count = Json.text(tree("check the regions", "regions/check/" + kind), "count");
+            if (!count.isEmpty() && !count.equals("0")) {
+                wrong.add(count + " with " + kind);
+            }
+        }
+        if (wrong.isEmpty()) {
+            checkup.ok("replicas", "all regions have their " + text + " replicas");
+        } else {
+            checkup.warning(
+                    "replicas",
+                    "regions: " + String.join(", ", wrong),
+                    "PD repairs them one by one: 'pdctl operator show'; 'pdctl explain region ID'"
+                            + " says why one waits");
+        }
+    }
+}

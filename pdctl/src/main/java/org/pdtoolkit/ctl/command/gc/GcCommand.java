@@ -1,0 +1,74 @@
+package org.pdtoolkit.ctl.command.gc;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.View;
+
+/** What old versions may be thrown away, and who still needs them. */
+public final class GcCommand {
+    private static final String SAFE_POINT = "/pd/api/v1/gc/safepoint";
+    private static final String SERVICES = "service_gc_safe_points";
+
+    private GcCommand() {}
+
+    public static Node minResolvedTs() {
+        return Pages.node(
+                        "min-resolved-ts",
+                        "Shows up to when all stores have all changes.",
+                        "get the smallest resolved timestamp",
+                        "/pd/api/v1/min-resolved-ts")
+                .example("pdctl min-resolved-ts");
+    }
+
+    public static Node servicePoints() {
+        return Node.command(
+                        "service-gc-safepoint",
+                        "Shows which services keep old versions, the oldest first.",
+                        GcCommand::show)
+                .example("pdctl service-gc-safepoint")
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "delete",
+                                                "Forgets what a service keeps.",
+                                                GcCommand::forget))
+                                .argument("SERVICE", "a service_id that is shown")
+                                .about("Only when the service is gone for good: it may lose data.")
+                                .example("pdctl service-gc-safepoint delete ticdc"));
+    }
+
+    private static void show(Invocation call) {
+        Object page = Json.parse(call.client().get("get the safe points", SAFE_POINT).body());
+        if (!(page instanceof Map<?, ?> all)) {
+            call.show(View.body(Json.pretty(page)));
+            return;
+        }
+        List<Object> services = new ArrayList<>(Json.list(page, SERVICES));
+        services.sort(
+                Comparator.comparing(each -> new BigInteger("0" + Json.text(each, "safe_point"))));
+        Map<Object, Object> shown = new LinkedHashMap<>(all);
+        shown.replace(SERVICES, services);
+        call.show(View.body(Json.pretty(shown)));
+    }
+
+    private static void forget(Invocation call) {
+        String path = SAFE_POINT + "/" + Pages.segment(call.argument(0));
+        Confirmation.ask(
+                call,
+                "old versions that " + call.argument(0) + " still needs may be lost for good",
+                call.argument(0));
+        Answer answer = call.client().delete("forget the safe point", path);
+        call.show(Deeds.said(answer.message(), answer.body().strip() + "\n"));
+    }
+}

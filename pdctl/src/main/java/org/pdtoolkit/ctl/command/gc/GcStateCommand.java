@@ -1,0 +1,179 @@
+package org.pdtoolkit.ctl.command.gc;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.render.Table;
+
+/**
+ * {@code gc-state}: how far old versions are thrown away, by keyspace, and who holds it up. PD
+ * tells this over gRPC only.
+ */
+public final class GcStateCommand {
+    private static final String SERVICE = "pdpb.PD/";
+    private static final String GET = "get the state of the garbage collection";
+    private static final String EXAMPLE = "pdctl gc-state keyspace 4294967295";
+
+    /** Where keys lie that belong to no keyspace. */
+    private static final long NO_KEYSPACE = 0xffff_ffffL;
+
+    private static final String GLOBAL = "global_gc_barriers";
+
+    private GcStateCommand() {}
+
+    public static Node node() {
+        return Node.group("gc-state", "Shows how far old versions are thrown away.")
+                .with(
+                        barriers(Node.command("all", "In all keyspaces.", GcStateCommand::all))
+                                .example("pdctl gc-state all"))
+                .with(
+                        barriers(Node.command("keyspace", "In one.", GcStateCommand::one))
+                                .argument("ID", "a keyspace; " + NO_KEYSPACE + " is none")
+                                .example(EXAMPLE));
+    }
+
+    private static Node barriers(Node node) {
+        return node.flag("--include-expired", "barriers too that hold up nothing any more")
+                .flag("--exclude-global-barriers", "without those of the whole cluster");
+    }
+
+    private static ProtoMessage ask(Invocation call, String method, ProtoMessage request) {
+        Members members = Members.parse(call.client().get("get the leader", Members.PATH).body());
+        Endpoint leader =
+                members.members().stream()
+                        .filter(member -> member.name().equals(members.leader()))
+                        .flatMap(member -> member.clientUrls().stream())
+                        .findFirst()
+                        .map(url -> Endpoint.parseList(url).get(0))
+                        .orElseThrow(GcStateCommand::noLeader);
+        long cluster = Long.parseUnsignedLong(members.clusterId());
+        request.with(1, new ProtoMessage().with(1, cluster));
+        ProtoMessage answer =
+                new GrpcCall(call.settings().connection())
+                        .ask(GET, leader, SERVICE + method, request);
+        ProtoMessage error = answer.message(1).message(2);
+        if (error.number(1) != 0) {
+            throw new CtlException(
+                    ExitCode.FAILED, "cannot " + GET + ": " + error.text(2), "is it bootstrapped?");
+        }
+        return answer;
+    }
+
+    private static CtlException noLeader() {
+        return new CtlException(
+                ExitCode.NO_LEADER,
+                "cannot " + GET + ": the cluster has no leader",
+                "'pdctl health' shows which members answer");
+    }
+
+    private static void all(Invocation call) {
+        boolean global = !call.flag("--exclude-global-barriers");
+        ProtoMessage answer =
+                ask(call, "GetAllKeyspacesGCStates", new ProtoMessage().with(3, global ? 0 : 1));
+        List<ProtoMessage> states = new ArrayList<>(answer.messages(2));
+        states.sort(Comparator.comparing(state -> state.message(1).number(1)));
+        List<Object> shown = new ArrayList<>();
+        for (ProtoMessage state : states) {
+            long id = state.message(1).number(1);
+            // All others follow those of no keyspace.
+            if (id == NO_KEYSPACE || isOwn(state)) {
+                Map<String, Object> one = new LinkedHashMap<>();
+                one.put("keyspace_id", id);
+                addState(call, one, state);
+                shown.add(one);
+            }
+        }
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("gc_states", shown);
+        if (global) {
+            tree.put(GLOBAL, barriers(call, answer.messages(3)));
+        }
+        call.show(new Tabled(Json.pretty(tree), page -> table(Json.list(page, "gc_states"))));
+    }
+
+    private static void one(Invocation call) {
+        long id = Long.parseUnsignedLong(Ids.decimal(call.argument(0), "keyspace id", EXAMPLE));
+        if (id < 0 || id > NO_KEYSPACE) {
+            throw CtlException.usage(
+                    "'" + call.argument(0) + "' is not a keyspace id; it has at most 32 bits",
+                    "for example: " + EXAMPLE);
+        }
+        boolean global = !call.flag("--exclude-global-barriers");
+        ProtoMessage request =
+                new ProtoMessage().with(2, new ProtoMessage().with(1, id)).with(4, global ? 1 : 0);
+        ProtoMessage answer = ask(call, "GetGCState", request);
+        ProtoMessage state = answer.message(2);
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("requested_keyspace_id", id);
+        tree.put("effective_keyspace_id", state.message(1).number(1));
+        addState(call, tree, state);
+        if (global) {
+            tree.put(GLOBAL, barriers(call, answer.message(3).messages(1)));
+        }
+        call.show(new Tabled(Json.pretty(tree), page -> table(List.of(page))));
+    }
+
+    private static Table table(List<?> states) {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object state : states) {
+            String id = Json.text(state, "keyspace_id") + Json.text(state, "effective_keyspace_id");
+            List<String> barriers = new ArrayList<>();
+            for (Object barrier : Json.list(state, "gc_barriers")) {
+                barriers.add(
+                        Json.text(barrier, "barrier_id") + "@" + Json.text(barrier, "barrier_ts"));
+            }
+            rows.add(
+                    List.of(
+                            id.equals(Long.toString(NO_KEYSPACE)) ? "(none)" : id,
+                            Json.text(state, "gc_safe_point"),
+                            Json.text(state, "txn_safe_point"),
+                            String.join(",", barriers)));
+        }
+        return new Table(List.of("KEYSPACE", "GC SAFE POINT", "TXN SAFE POINT", "BARRIERS"), rows);
+    }
+
+    private static boolean isOwn(ProtoMessage state) {
+        return state.number(2) != 0;
+    }
+
+    private static void addState(Invocation call, Map<String, Object> tree, ProtoMessage state) {
+        tree.put("is_keyspace_level_gc", isOwn(state));
+        tree.put("txn_safe_point", unsigned(state.number(3)));
+        tree.put("gc_safe_point", unsigned(state.number(4)));
+        tree.put("gc_barriers", barriers(call, state.messages(5)));
+    }
+
+    /** The lowest first: that is the one that holds it up. */
+    private static List<Object> barriers(Invocation call, List<ProtoMessage> barriers) {
+        List<ProtoMessage> sorted = new ArrayList<>(barriers);
+        sorted.sort((a, b) -> Long.compareUnsigned(a.number(2), b.number(2)));
+        List<Object> shown = new ArrayList<>();
+        for (ProtoMessage barrier : sorted) {
+            if (barrier.number(3) > 0 || call.flag("--include-expired")) {
+                Map<String, Object> one = new LinkedHashMap<>();
+                one.put("barrier_id", barrier.text(1));
+                one.put("barrier_ts", unsigned(barrier.number(2)));
+                one.put("ttl_seconds", barrier.number(3));
+                shown.add(one);
+            }
+        }
+        return shown;
+    }
+
+    private static Json.Num unsigned(long value) {
+        return new Json.Num(Long.toUnsignedString(value));
+    }
+}

@@ -1,0 +1,2 @@
+/** Commands for safe points of garbage collection. */
+package org.pdtoolkit.ctl.command.gc;

@@ -1,0 +1,95 @@
+package org.pdtoolkit.ctl.command.live;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.OperatorWords;
+import org.pdtoolkit.ctl.client.ClusterState;
+
+/** What is different between two looks at a cluster, as sentences. */
+final class Changes {
+    private Changes() {}
+
+    static List<String> between(ClusterState before, ClusterState now) {
+        List<String> changes = new ArrayList<>();
+        String led = before.members().leader();
+        String leads = now.members().leader();
+        if (!leads.equals(led)) {
+            changes.add(leads.isEmpty() ? led + " no longer leads" : leads + " leads PD now");
+        }
+        compare(changes, "member ", members(before), members(now));
+        compare(changes, "store ", stores(before), stores(now));
+        if (before.regions() != now.regions()) {
+            changes.add("regions: " + before.regions() + " became " + now.regions());
+        }
+        Set<String> known = new HashSet<>();
+        before.operators().forEach(text -> known.add(OperatorWords.of(text).brief()));
+        for (String text : now.operators()) {
+            OperatorWords operator = OperatorWords.of(text);
+            if (!known.contains(operator.brief())) {
+                changes.add(operator.sentence("began"));
+            }
+        }
+        return changes;
+    }
+
+    private static void compare(
+            List<String> changes, String kind, Map<String, String> old, Map<String, String> now) {
+        now.forEach(
+                (name, state) -> {
+                    String last = old.get(name);
+                    if (last == null) {
+                        // PD calls a store Down that has not sent its first heartbeat.
+                        boolean silent = state.equals("Down");
+                        String how = silent ? "sends no heartbeat yet" : "is " + state;
+                        changes.add(kind + name + " has joined and " + how);
+                    } else if (!state.equals(last)) {
+                        changes.add(kind + name + " is " + state);
+                    }
+                });
+        for (String name : old.keySet()) {
+            if (!now.containsKey(name)) {
+                changes.add(kind + name + " is gone");
+            }
+        }
+    }
+
+    private static Map<String, String> members(ClusterState state) {
+        Map<String, String> members = new LinkedHashMap<>();
+        for (String name : state.members().names()) {
+            members.put(name, state.ill().contains(name) ? "UNHEALTHY" : "healthy");
+        }
+        return members;
+    }
+
+    private static Map<String, String> stores(ClusterState state) {
+        Map<String, String> stores = new LinkedHashMap<>();
+        state.stores().forEach(store -> stores.put(store.id(), store.state()));
+        return stores;
+    }
+
+    /** How things stand, for somebody who begins to look. */
+    static List<String> opening(ClusterState now) {
+        List<String> lines = new ArrayList<>();
+        lines.add("members: " + tally(members(now).values()));
+        if (now.stores().isEmpty()) {
+            lines.add("no store has joined yet");
+            return lines;
+        }
+        lines.add("stores: " + tally(stores(now).values()) + "; regions: " + now.regions());
+        now.operators().forEach(text -> lines.add(OperatorWords.of(text).sentence("is under way")));
+        return lines;
+    }
+
+    /** How many there are of each state, as in "3 Up, 1 Down". */
+    private static String tally(Iterable<String> states) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        states.forEach(state -> counts.merge(state, 1, Integer::sum));
+        List<String> parts = new ArrayList<>();
+        counts.forEach((state, count) -> parts.add(count + " " + state));
+        return String.join(", ", parts);
+    }
+}

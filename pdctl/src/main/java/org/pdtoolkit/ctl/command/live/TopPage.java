@@ -1,0 +1,138 @@
+package org.pdtoolkit.ctl.command.live;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import org.pdtoolkit.ctl.cli.OperatorWords;
+import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.ClusterState;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.render.Paint;
+import org.pdtoolkit.ctl.render.Ramp;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Sections;
+
+/**
+ * The page of {@code top}.
+ *
+ * @param tsoRate timestamps a second; below 0 when unknown
+ * @param trouble why the last look failed; empty when it did not
+ */
+record TopPage(Settings settings, ClusterState state, double tsoRate, String trouble) {
+    private static final int NARROW_COLUMNS = 80;
+    private static final int BAR_COLUMNS = 6;
+    private static final int BAR_COLUMNS_MAX = 30;
+    private static final double FULL_SHARE = 0.8;
+    private static final double FULL_TO_THE_BRIM = 0.95;
+
+    String drawn(Screen screen, Paint paint, String time) {
+        Sections page = new Sections(screen, paint);
+        page.head(head(paint, time));
+        if (!trouble.isEmpty()) {
+            page.alarm("last answer above; now: " + trouble);
+        }
+        page.section("MEMBER        STATE      ROLE     PRIO  ADDRESS", 2, members(paint));
+        int bar = BAR_COLUMNS + Math.max(0, screen.width() - NARROW_COLUMNS) / 4;
+        stores(page, paint, Math.min(BAR_COLUMNS_MAX, bar));
+        List<String> hot = new ArrayList<>();
+        for (ClusterState.Hot each : state.hot()) {
+            hot.add(
+                    SafeText.cell(paint.plain(each.region()), 14)
+                            + SafeText.cell(each.store(), 11)
+                            + SafeText.cell(each.kind(), 9)
+                            + Sizes.text(each.rate())
+                            + "/s");
+        }
+        page.section("HOT REGION    STORE      KIND     FLOW", 1, hot);
+        List<String> operators = new ArrayList<>();
+        state.operators()
+                .forEach(text -> operators.add(paint.plain(OperatorWords.of(text).brief())));
+        page.section("OPERATORS " + operators.size(), 1, operators);
+        return page.text();
+    }
+
+    private String head(Paint paint, String time) {
+        String name = settings.context().name();
+        String leader = state.members().leader();
+        String rate = tsoRate < 0 ? "unknown" : String.format(Locale.ROOT, "%,.0f/s", tsoRate);
+        return String.join(
+                "  ",
+                paint.plain(name.isEmpty() ? settings.endpoints().get(0).toString() : name),
+                leader.isEmpty() ? "NO LEADER" : "leader " + paint.plain(leader),
+                "TSO " + rate,
+                String.format(Locale.ROOT, "%,d regions", state.regions()),
+                time);
+    }
+
+    private List<String> members(Paint paint) {
+        List<String> lines = new ArrayList<>();
+        List<Members.Member> members = new ArrayList<>(state.members().members());
+        members.sort(Comparator.comparing(Members.Member::name));
+        for (Members.Member member : members) {
+            boolean ill = state.ill().contains(member.name());
+            boolean leads = member.name().equals(state.members().leader());
+            String health = SafeText.cell(ill ? "UNHEALTHY" : "healthy", 11);
+            lines.add(
+                    SafeText.cell(paint.plain(member.name()), 14)
+                            + paint.as(ill ? Paint.Style.BAD : Paint.Style.GOOD, health)
+                            + SafeText.cell(leads ? "leader" : "member", 9)
+                            + SafeText.cell(Long.toString(member.leaderPriority()), 6)
+                            + paint.plain(String.join(",", member.clientUrls())));
+        }
+        return lines;
+    }
+
+    private void stores(Sections page, Paint paint, int bar) {
+        long leaders = 1;
+        long regions = 1;
+        for (ClusterState.Store store : state.stores()) {
+            leaders = Math.max(leaders, store.leaders());
+            regions = Math.max(regions, store.regions());
+        }
+        Ramp ramp = new Ramp(paint);
+        List<String> ill = new ArrayList<>();
+        List<String> well = new ArrayList<>();
+        for (ClusterState.Store store : state.stores()) {
+            boolean up = store.state().equals("Up");
+            double capacity = Sizes.bytes(store.capacity());
+            double used = capacity <= 0 ? 0 : 1 - Sizes.bytes(store.available()) / capacity;
+            (up ? well : ill)
+                    .add(
+                            SafeText.cell(store.id(), 6)
+                                    + paint.as(
+                                            up ? Paint.Style.GOOD : Paint.Style.BAD,
+                                            SafeText.cell(paint.plain(store.state()), 13))
+                                    + ramp.bar((double) store.leaders() / leaders, bar)
+                                    + SafeText.cell(" " + store.leaders(), 8)
+                                    + ramp.bar((double) store.regions() / regions, bar)
+                                    + SafeText.cell(" " + store.regions(), 8)
+                                    + ramp.bar(used, bar)
+                                    + share(used, paint)
+                                    + SafeText.cell(Sizes.text(store.writeRate()), 10)
+                                    + Sizes.text(store.readRate()));
+        }
+        String title =
+                SafeText.cell("STORE", 6)
+                        + SafeText.cell("STATE", 13)
+                        + SafeText.cell("LEADERS", bar + 8)
+                        + SafeText.cell("REGIONS", bar + 8)
+                        + SafeText.cell("DISK", bar + 6)
+                        + SafeText.cell("WRITE/s", 10)
+                        + "READ/s";
+        // What needs somebody comes first, so that it is not what a small screen leaves out.
+        ill.addAll(well);
+        page.section(title, 3, ill);
+    }
+
+    /** PD moves nothing more to a store that is four fifths full. */
+    private static String share(double used, Paint paint) {
+        String text = SafeText.cell(" " + Math.round(used * 100) + "%", 6);
+        if (used < FULL_SHARE) {
+            return text;
+        }
+        return paint.as(used < FULL_TO_THE_BRIM ? Paint.Style.WARNING : Paint.Style.BAD, text);
+    }
+}

@@ -1,0 +1,74 @@
+package org.pdtoolkit.ctl.command.live;
+
+import java.time.Duration;
+import java.util.List;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.Differences;
+
+/** {@code watch INTERVAL COMMAND...}: runs a command again and again until Ctrl-C. */
+public final class WatchCommand {
+    private WatchCommand() {}
+
+    public static Node node() {
+        return Node.command("watch", "Repeats a command until Ctrl-C.", WatchCommand::run)
+                .argument("INTERVAL", "pause between two runs: seconds, or a duration as 500ms")
+                .words("COMMAND", "the command with its flags")
+                .firstWordEndsFlags()
+                .about(
+                        "On a terminal each run replaces the one before it, and what has changed is"
+                                + " marked.")
+                .example("pdctl watch 2 health");
+    }
+
+    private static void run(Invocation call) {
+        List<String> words = call.arguments();
+        String interval = words.get(0);
+        boolean seconds =
+                !interval.isEmpty() && Character.isDigit(interval.charAt(interval.length() - 1));
+        Duration pause = Durations.parse("the interval", seconds ? interval + "s" : interval);
+        String[] command = words.subList(1, words.size()).toArray(new String[0]);
+        if (command.length == 0 || command[0].equals("watch")) {
+            throw CtlException.usage(
+                    "'watch' needs a command to repeat", "for example: pdctl watch 2 health");
+        }
+        String title =
+                "every " + interval + (seconds ? "s" : "") + ": " + String.join(" ", command);
+        Console console = call.session().console();
+        String before = null;
+        while (true) {
+            console.measure();
+            ExitCode[] result = new ExitCode[1];
+            String now =
+                    console.captured(
+                            () -> result[0] = call.session().runWith(call.settings(), command));
+            ExitCode exit = result[0];
+            String marked = before == null ? now : Differences.marked(before, now, console.paint());
+            console.page(fitting(title + "\n\n" + marked, console), before == null);
+            before = now;
+            // A cluster that is away for a moment is what one watches for; a typo stays a typo.
+            boolean over = exit == ExitCode.INTERRUPTED || exit == ExitCode.BROKEN_PIPE;
+            if (over || exit == ExitCode.USAGE) {
+                throw CtlException.told(exit);
+            }
+            if (call.session().ended()) {
+                return;
+            }
+            call.client().pause(Math.max(1, pause.toMillis()));
+        }
+    }
+
+    /** The beginning of a text that is higher than the screen; all of it in a pipe. */
+    private static String fitting(String text, Console console) {
+        int rows = console.screen().rows();
+        String[] lines = text.split("\n", -1);
+        if (!console.tty().out() || lines.length <= rows) {
+            return text;
+        }
+        return String.join("\n", List.of(lines).subList(0, rows)) + "\n";
+    }
+}

@@ -1,0 +1,2 @@
+/** Commands for following a cluster over time. */
+package org.pdtoolkit.ctl.command.live;

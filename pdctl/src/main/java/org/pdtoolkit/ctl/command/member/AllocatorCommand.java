@@ -1,0 +1,179 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code tso allocators}: which member serves the timestamps of each datacentre. */
+final class AllocatorCommand {
+    private static final String LEADERS = "tso_allocator_leaders";
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
+    private static final long LOOK_AGAIN_MILLIS = 50;
+
+    private AllocatorCommand() {}
+
+    static Node node() {
+        return Node.command(
+                        "allocators",
+                        "Shows which member serves the timestamps of each datacentre.",
+                        AllocatorCommand::show)
+                .about("There are none unless enable-local-tso is set on the members.")
+                .example("pdctl tso allocators", "pdctl tso allocators -o table")
+                .with(
+                        Node.command(
+                                        "transfer",
+                                        "Moves a datacentre's allocator to a member.",
+                                        AllocatorCommand::transfer)
+                                .argument("DC", "a datacentre")
+                                .argument("NAME", "the member that shall serve it", Live.MEMBERS)
+                                .option(
+                                        "--wait",
+                                        "DURATION",
+                                        "how long to wait until it does, default 10s")
+                                .example("pdctl tso allocators transfer dc-1 pd2"));
+    }
+
+    private static void show(Invocation call) {
+        Object tree = members(call.client());
+        Object leaders = Json.field(tree, LEADERS);
+        if (leaders == null) {
+            call.note("no datacentre has timestamps of its own: enable-local-tso is off");
+        }
+        call.show(new AllocatorView(tree));
+    }
+
+    private static Object members(PdClient client) {
+        return Json.parse(client.get("get the members", Members.PATH).body());
+    }
+
+    private static void transfer(Invocation call) {
+        String datacentre = call.argument(0);
+        String name = call.argument(1);
+        String text = call.option("--wait");
+        long wait = (text == null ? DEFAULT_WAIT : Durations.parse("--wait", text)).toNanos();
+        PdClient client = call.client();
+        Object before = members(client);
+        if (!leaders(before).containsKey(datacentre)) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "no datacentre '" + datacentre + "' has timestamps of its own",
+                    "'pdctl tso allocators' shows those that have");
+        }
+        try {
+            client.post(
+                    "transfer the allocator of " + datacentre + " to " + name,
+                    "/pd/api/v1/tso/allocator/transfer/"
+                            + Pages.segment(name)
+                            + "?dcLocation="
+                            + Pages.segment(datacentre),
+                    null);
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.NOT_FOUND ? LeaderMove.unknownMember(call, name) : e;
+        }
+        await(client, datacentre, name, wait);
+        if (!new AllocatorView(before).there(datacentre).contains(name)) {
+            call.note(
+                    name
+                            + " is not in "
+                            + datacentre
+                            + ": a member there takes the allocator back after ten seconds");
+        }
+        call.success(Map.of("datacentre", datacentre, "member", name));
+    }
+
+    /** PD takes the order and answers at once; this stays until it was carried out. */
+    private static void await(PdClient client, String datacentre, String name, long waitNanos) {
+        long end = System.nanoTime() + waitNanos;
+        String seen;
+        do {
+            seen = Json.text(leaders(members(client)).get(datacentre), "name");
+            if (seen.equals(name)) {
+                return;
+            }
+            client.pause(LOOK_AGAIN_MILLIS);
+        } while (System.nanoTime() - end < 0);
+        throw new CtlException(
+                ExitCode.UNKNOWN_OUTCOME,
+                "PD took the order, but "
+                        + name
+                        + " was not seen to serve "
+                        + datacentre
+                        + " within "
+                        + Durations.format(waitNanos)
+                        + ": "
+                        + (seen.isEmpty() ? "nobody does" : seen + " does"),
+                "it may still happen: look with 'pdctl tso allocators'");
+    }
+
+    private static Map<?, ?> leaders(Object members) {
+        return Json.field(members, LEADERS) instanceof Map<?, ?> leaders ? leaders : Map.of();
+    }
+
+    /**
+     * One row a datacentre.
+     *
+     * @param members the answer of {@link Members#PATH}
+     */
+    record AllocatorView(Object members) implements View {
+        @Override
+        public String raw() {
+            return Json.pretty(tree());
+        }
+
+        @Override
+        public Object tree() {
+            Map<String, Object> tree = new LinkedHashMap<>();
+            leaders(members).forEach((name, leader) -> tree.put(name.toString(), leader));
+            return tree;
+        }
+
+        @Override
+        public boolean humanOnTerminal() {
+            return true;
+        }
+
+        @Override
+        public Table table() {
+            List<List<String>> rows = new ArrayList<>();
+            leaders(members)
+                    .forEach(
+                            (name, leader) -> {
+                                String served = Json.text(leader, "name");
+                                rows.add(
+                                        List.of(
+                                                name.toString(),
+                                                served.isEmpty() ? "(nobody)" : served,
+                                                MemberView.urls(Json.list(leader, "client_urls")),
+                                                String.join(",", there(name.toString()))));
+                            });
+            return new Table(
+                    List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS THERE"), rows);
+        }
+
+        private List<String> there(String datacentre) {
+            List<String> names = new ArrayList<>();
+            for (Object member : Json.list(members, "members")) {
+                if (Json.text(member, "dc_location").equals(datacentre)) {
+                    names.add(Json.text(member, "name"));
+                }
+            }
+            Collections.sort(names);
+            return names;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.OneMember;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
+
+/** {@code log}: how much the members write to their logs. */
+public final class LogCommand {
+    private static final List<String> LEVELS = List.of("debug", "info", "warn", "error", "fatal");
+
+    private LogCommand() {}
+
+    public static Node node() {
+        return Node.command("log", "Sets how much PD writes to its log.", LogCommand::run)
+                .argument("LEVEL", "debug, info, warn, error or fatal", LEVELS)
+                .optional("ADDRESS", "a member; none: the leader", List.of())
+                .about("It holds until the member starts anew.")
+                .example("pdctl log debug", "pdctl log info http://127.0.0.1:2379");
+    }
+
+    private static void run(Invocation call) {
+        String level = call.argument(0);
+        Request request =
+                new Request(
+                        "set the log level", "POST", "/pd/api/v1/admin/log", Json.compact(level));
+        List<String> words = call.arguments();
+        if (words.size() == 1) {
+            call.client().call(request);
+        } else {
+            for (Endpoint member : Endpoint.parseList(words.get(1))) {
+                PdClient client = OneMember.client(call, member);
+                client.call(request.local());
+            }
+        }
+        call.success(Map.of("level", level));
+    }
+}

@@ -1,0 +1,84 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code ping}: how long the member asked takes to answer. */
+public final class PingCommand {
+    private static final String COUNT = "--count";
+    private static final int COUNT_MAX = 1_000_000;
+
+    // The first requests load and compile code, which would be most of what is measured.
+    private static final int WARM_UP_REQUESTS = 40;
+    private static final long WARM_UP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
+    private static final long PAUSE_MILLIS = 1_000;
+
+    private PingCommand() {}
+
+    public static Node node() {
+        return Node.command("ping", "Shows how long a PD takes to answer.", PingCommand::run)
+                .option(COUNT, "N", "measure so often, once a second")
+                .about(
+                        "It asks the first address that answers, not the leader. What is measured"
+                                + " is one request, connecting included, after some that are not.")
+                .example("pdctl ping", "pdctl ping --count 10");
+    }
+
+    private static void run(Invocation call) {
+        int count = count(call.option(COUNT));
+        PdClient client = call.client();
+        long start = System.nanoTime();
+        for (int i = 0;
+                i < WARM_UP_REQUESTS && System.nanoTime() - start < WARM_UP_NANOS_MAX;
+                i++) {
+            ping(client);
+        }
+        for (int i = 0; i < count; i++) {
+            if (i > 0) {
+                client.pause(PAUSE_MILLIS);
+            }
+            long from = System.nanoTime();
+            Answer answer = ping(client);
+            call.show(new PingView(answer.from().toString(), System.nanoTime() - from));
+        }
+    }
+
+    private static Answer ping(PdClient client) {
+        return client.getLocal("ping PD", "/pd/api/v1/ping");
+    }
+
+    private static int count(String text) {
+        if (text == null) {
+            return 1;
+        }
+        if (text.matches("[1-9]\\d{0,6}") && Integer.parseInt(text) <= COUNT_MAX) {
+            return Integer.parseInt(text);
+        }
+        throw CtlException.usage(
+                "'" + text + "' is no number of pings; expected 1 to " + COUNT_MAX,
+                "for example: pdctl ping --count 10");
+    }
+
+    private record PingView(String endpoint, long nanos) implements View {
+        @Override
+        public String raw() {
+            return "time: " + Durations.format(nanos) + "\n";
+        }
+
+        @Override
+        public Object tree() {
+            Map<String, Object> tree = new LinkedHashMap<>();
+            tree.put("endpoint", endpoint);
+            tree.put("nanoseconds", nanos);
+            return tree;
+        }
+    }
+}

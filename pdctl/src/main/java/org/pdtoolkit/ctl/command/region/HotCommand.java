@@ -1,0 +1,166 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.LoadTables;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.OneMember;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code hot}: where the load is, and where it was. */
+public final class HotCommand {
+    private static final String HOT = "/pd/api/v1/hotspot/";
+    private static final String GET = "get the hot spots";
+    private static final String HISTORY = "pdctl hot history 1629294000000 1631980800000";
+
+    /** What the history can be asked for, and what PD calls it. */
+    private static final Map<String, String> FILTERS =
+            new TreeMap<>(
+                    Map.of(
+                            "hot_region_type", "hot_region_type",
+                            "region_id", "region_ids",
+                            "store_id", "store_ids",
+                            "peer_id", "peer_ids",
+                            "is_leader", "is_leaders",
+                            "is_learner", "is_learners"));
+
+    private static final Set<String> TRUTHS = Set.of("is_leaders", "is_learners");
+
+    private HotCommand() {}
+
+    public static Node node() {
+        return Node.group("hot", "Shows where the load is.")
+                .with(
+                        regions("write", "Shows the regions that are written most, by store.")
+                                .example("pdctl hot write", "pdctl hot write 1 2"))
+                .with(
+                        regions("read", "Shows the regions that are read most, by store.")
+                                .example("pdctl hot read"))
+                .with(
+                        Node.command(
+                                        "store",
+                                        "Shows how much each store reads and writes.",
+                                        HotCommand::stores)
+                                .example("pdctl hot store"))
+                .with(
+                        Node.command(
+                                        "buckets",
+                                        "Shows the load within regions.",
+                                        call -> Pages.show(call, GET, buckets(call)))
+                                .words("REGION...", "only these regions")
+                                .example("pdctl hot buckets 2"))
+                .with(
+                        Node.command("history", "Shows what was hot.", HotCommand::history)
+                                .argument("START", "milliseconds since 1970")
+                                .argument("END", "the same")
+                                .words("[KEY VALUE]...", "only what fits")
+                                .about(
+                                        "KEY is hot_region_type (read or write), region_id,"
+                                                + " store_id, peer_id (several with commas"
+                                                + " between), is_leader or is_learner.",
+                                        "Each member remembers what it saw as leader, so all"
+                                                + " addresses of -u are asked.")
+                                .example(HISTORY, HISTORY + " hot_region_type read store_id 1,2"));
+    }
+
+    private static void stores(Invocation call) {
+        Pages.show(call, "get the load", HOT + "stores", LoadTables::storesInside);
+    }
+
+    private static Node regions(String name, String summary) {
+        return Node.command(
+                        name,
+                        summary,
+                        call ->
+                                Pages.show(
+                                        call,
+                                        GET,
+                                        only(call, "regions/" + name, "store_id", "store id"),
+                                        LoadTables::hotRegions))
+                .words("STORE...", "only these stores");
+    }
+
+    private static String buckets(Invocation call) {
+        return only(call, "buckets", "region_id", "region id");
+    }
+
+    /** A page with only what the arguments name. */
+    private static String only(Invocation call, String page, String field, String what) {
+        StringBuilder path = new StringBuilder(HOT).append(page);
+        char separator = '?';
+        for (String word : call.arguments()) {
+            path.append(separator).append(field).append('=');
+            path.append(Ids.decimal(word, what, "pdctl hot write 1"));
+            separator = '&';
+        }
+        return path.toString();
+    }
+
+    private static void history(Invocation call) {
+        List<String> words = call.arguments();
+        Map<String, Object> query = new TreeMap<>();
+        query.put("start_time", Values.number(words.get(0), "time", HISTORY));
+        query.put("end_time", Values.number(words.get(1), "time", HISTORY));
+        for (String field : TRUTHS) {
+            query.put(field, List.of(true, false));
+        }
+        for (int i = 2; i < words.size(); i += 2) {
+            String field = FILTERS.get(words.get(i));
+            if (field == null || i + 1 == words.size()) {
+                throw CtlException.usage(
+                        field == null
+                                ? "'" + words.get(i) + "' is none of " + FILTERS.keySet()
+                                : "the value of " + words.get(i) + " is missing",
+                        "for example: " + HISTORY + " region_id 2");
+            }
+            query.put(field, filter(field, words.get(i + 1)));
+        }
+        Request request =
+                new Request("get the history", "GET", HOT + "regions/history", Json.compact(query));
+        List<Object> all = new ArrayList<>();
+        for (Endpoint endpoint : call.settings().endpoints()) {
+            String body = OneMember.client(call, endpoint).call(request).body();
+            all.addAll(Json.list(Json.parse(body), "history_hot_region"));
+        }
+        Comparator<Object> newest = Comparator.comparing(entry -> number(entry, "update_time"));
+        all.sort(newest.reversed().thenComparing(entry -> number(entry, "region_id")));
+        Map<String, Object> found = new TreeMap<>();
+        found.put("history_hot_region", all.isEmpty() ? null : all);
+        call.show(View.body(Json.compact(found) + "\n"));
+    }
+
+    private static Object filter(String field, String value) {
+        if (field.equals("hot_region_type")) {
+            return List.of(value);
+        }
+        if (TRUTHS.contains(field)) {
+            return List.of(Values.truth(value, HISTORY + " is_leader true"));
+        }
+        List<Object> ids = new ArrayList<>();
+        for (String id : value.split(",", -1)) {
+            ids.add(
+                    new Json.Num(
+                            Ids.decimal(
+                                    id, field.replace("_ids", " id"), HISTORY + " region_id 1,2")));
+        }
+        return ids;
+    }
+
+    private static long number(Object entry, String name) {
+        return Json.field(entry, name) instanceof Json.Num number
+                ? Long.parseUnsignedLong(number.text())
+                : 0;
+    }
+}

@@ -1,0 +1,276 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.keys.Keys;
+
+/** {@code region}: which keys lie where, and how they are. */
+public final class RegionCommand {
+    private static final String REGION = "/pd/api/v1/region/";
+    static final String REGIONS = "/pd/api/v1/regions";
+    private static final String EXAMPLE = "pdctl region 2";
+    private static final int SCAN = 1_024;
+    private static final List<String> CHECKS =
+            List.of(
+                    "miss-peer",
+                    "extra-peer",
+                    "down-peer",
+                    "learner-peer",
+                    "pending-peer",
+                    "offline-peer",
+                    "empty-region",
+                    "oversized-region",
+                    "undersized-region",
+                    "hist-size",
+                    "hist-keys");
+    private static final Set<String> HISTOGRAMS = Set.of("hist-size", "hist-keys");
+    private static final List<String> PARTS = List.of("all", "leader", "learner", "pending");
+    private static final List<String> FLOWS = List.of("byte", "query");
+
+    private RegionCommand() {}
+
+    public static Node node() {
+        Node node =
+                here(Node.command(
+                                "region",
+                                "Shows the regions, or one of them.",
+                                RegionCommand::show))
+                        .optional("ID", "a region; none: all", List.of())
+                        .example(EXAMPLE, "pdctl region -o table")
+                        .with(key())
+                        .with(keys())
+                        .with(
+                                here(Node.command(
+                                                "scan",
+                                                "Lists all regions, page by page.",
+                                                RegionCommand::scan))
+                                        .example("pdctl region scan"))
+                        .with(check())
+                        .with(
+                                here(Node.command(
+                                                "sibling",
+                                                "Shows the regions before and after one.",
+                                                RegionCommand::sibling))
+                                        .argument("ID", "a region")
+                                        .example("pdctl region sibling 2"))
+                        .with(store())
+                        .with(RegionsOfKeyspace.node())
+                        .with(TiflashKeys.node())
+                        .with(RegionMapCommand.node())
+                        .with(
+                                here(Node.command(
+                                                "range-holes",
+                                                "Lists the keys that no region holds.",
+                                                call -> plain(call, REGIONS + "/range-holes")))
+                                        .example("pdctl region range-holes"));
+        flowTop(node, "topread", "Lists the regions that are read most.", "read");
+        flowTop(node, "topwrite", "Lists the regions that are written most.", "write");
+        top(node, "topconfver", "Lists the regions whose peers changed most often.", "confver");
+        top(node, "topversion", "Lists the regions that split and merged most often.", "version");
+        top(node, "topsize", "Lists the largest regions.", "size");
+        top(node, "topkeys", "Lists the regions with most keys.", "keys");
+        top(node, "topcpu", "Lists the regions that cost most CPU.", "cpu");
+        return node;
+    }
+
+    static Node here(Node node) {
+        return node.flag("--no-forward", "the member asked answers itself, also as a follower");
+    }
+
+    static Answer get(Invocation call, String path) {
+        return call.flag("--no-forward")
+                ? call.client().getLocal("get the regions", path)
+                : call.client().get("get the regions", path);
+    }
+
+    static void regions(Invocation call, String path) {
+        call.show(RegionView.of(get(call, path).body()));
+    }
+
+    private static void plain(Invocation call, String path) {
+        Pages.show(call, get(call, path));
+    }
+
+    private static String id(String text) {
+        return Ids.decimal(text, "region id", EXAMPLE);
+    }
+
+    private static void show(Invocation call) {
+        List<String> arguments = call.arguments();
+        regions(call, arguments.isEmpty() ? REGIONS : REGION + "id/" + id(arguments.get(0)));
+    }
+
+    private static Node format(Node node) {
+        return node.option(
+                "--format", "FORMAT", "how keys are typed: hex (default), raw, encode, table");
+    }
+
+    private static Node key() {
+        return format(
+                        here(
+                                Node.command(
+                                        "key",
+                                        "Shows the region that holds a key.",
+                                        RegionCommand::byKey)))
+                .argument("KEY", "a key, as PD shows it")
+                .example(
+                        "pdctl region key 7480000000000000FF2D",
+                        "pdctl region key --format raw k05");
+    }
+
+    private static void byKey(Invocation call) {
+        byte[] key = Keys.parse(call.argument(0), call.option("--format"));
+        regions(call, REGION + "key/" + Keys.segment(key));
+    }
+
+    private static Node keys() {
+        return format(
+                        here(
+                                Node.command(
+                                        "keys",
+                                        "Lists the regions from a key on.",
+                                        RegionCommand::byKeys)))
+                .argument("START", "a key")
+                .optional("END", "a key; the regions before it", List.of())
+                .optional("LIMIT", "at most so many; 16 is the default", List.of())
+                .example("pdctl region keys --format raw a k 10");
+    }
+
+    private static void byKeys(Invocation call) {
+        List<String> words = call.arguments();
+        String format = call.option("--format");
+        StringBuilder path = new StringBuilder(REGIONS).append("/key?");
+        if (words.size() > 1) {
+            path.append("end_key=")
+                    .append(Keys.segment(Keys.parse(words.get(1), format)))
+                    .append('&');
+        }
+        path.append("key=").append(Keys.segment(Keys.parse(words.get(0), format)));
+        if (words.size() > 2) {
+            path.append("&limit=").append(limit(words.get(2)));
+        }
+        regions(call, path.toString());
+    }
+
+    static String limit(String text) {
+        if (!text.matches("\\d{1,9}")) {
+            throw CtlException.usage(
+                    "'" + text + "' is not a limit; expected a number",
+                    "for example: pdctl region topsize 10");
+        }
+        return text;
+    }
+
+    /** Pages as they come, so that a large cluster shows something at once. */
+    private static void scan(Invocation call) {
+        String from = "";
+        do {
+            byte[] key = Keys.parse(from, "hex");
+            String path = REGIONS + "/key?key=" + Keys.segment(key) + "&limit=" + SCAN;
+            String body = get(call, path).body();
+            List<?> regions = Json.list(Json.parse(body), "regions");
+            if (regions.isEmpty()) {
+                return;
+            }
+            call.show(RegionView.of(body));
+            from = Json.text(regions.get(regions.size() - 1), "end_key");
+        } while (!from.isEmpty());
+    }
+
+    private static Node check() {
+        return here(Node.command(
+                        "check", "Lists the regions with a problem.", RegionCommand::checked))
+                .argument("PROBLEM", "what is wrong, or a histogram", CHECKS)
+                .optional("BOUND", "width of a histogram's steps, in MiB or keys", List.of())
+                .example("pdctl region check miss-peer", "pdctl region check hist-size 10");
+    }
+
+    private static void checked(Invocation call) {
+        String problem = call.argument(0);
+        if (!CHECKS.contains(problem)) {
+            throw CtlException.usage(
+                    "'" + problem + "' is not a check; expected " + String.join(", ", CHECKS),
+                    "for example: pdctl region check miss-peer");
+        }
+        String path = REGIONS + "/check/" + problem;
+        if (HISTOGRAMS.contains(problem)) {
+            String usual = problem.equals("hist-size") ? "10" : "10000";
+            List<String> words = call.arguments();
+            plain(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
+        } else {
+            regions(call, path);
+        }
+    }
+
+    private static void sibling(Invocation call) {
+        regions(call, REGIONS + "/sibling/" + id(call.argument(0)));
+    }
+
+    private static Node store() {
+        return here(Node.command(
+                        "store",
+                        "Lists the regions with a peer on a store.",
+                        RegionCommand::onStore))
+                .argument("ID", "a store", Live.STORES)
+                .option("--type", "TYPE", "what the peer is: all, leader, learner, pending")
+                .example("pdctl region store 1 --type leader");
+    }
+
+    private static void onStore(Invocation call) {
+        String type = call.option("--type") == null ? "all" : call.option("--type");
+        if (!PARTS.contains(type)) {
+            throw CtlException.usage(
+                    "'" + type + "' is not a type; expected all, leader, learner or pending",
+                    "for example: pdctl region store 1 --type leader");
+        }
+        String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
+        regions(call, REGIONS + "/store/" + id + "?type=" + type);
+    }
+
+    private static void top(Node parent, String name, String summary, String route) {
+        parent.with(
+                here(Node.command(
+                                name,
+                                summary,
+                                call ->
+                                        regions(
+                                                call,
+                                                limited(REGIONS + "/" + route, call.arguments()))))
+                        .optional("LIMIT", "so many; 16 is the default", List.of())
+                        .example("pdctl region " + name + " 10"));
+    }
+
+    private static String limited(String path, List<String> words) {
+        return words.isEmpty() ? path : path + "?limit=" + limit(words.get(0));
+    }
+
+    private static void flowTop(Node parent, String name, String summary, String route) {
+        parent.with(
+                here(Node.command(
+                                name,
+                                summary,
+                                call -> {
+                                    List<String> words = call.arguments();
+                                    boolean named =
+                                            !words.isEmpty() && FLOWS.contains(words.get(0));
+                                    String by =
+                                            named && words.get(0).equals("query")
+                                                    ? "query"
+                                                    : "flow";
+                                    List<String> rest =
+                                            named ? words.subList(1, words.size()) : words;
+                                    regions(call, limited(REGIONS + "/" + route + by, rest));
+                                }))
+                        .optional("BY", "byte (default) or query", FLOWS)
+                        .optional("LIMIT", "so many; 16 is the default", List.of())
+                        .example("pdctl region " + name + " query 10"));
+    }
+}

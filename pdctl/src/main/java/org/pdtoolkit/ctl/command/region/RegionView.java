@@ -1,0 +1,72 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** Regions in a table, one row a region. */
+final class RegionView {
+    private RegionView() {}
+
+    /**
+     * @param body one region or a list, as PD sends it
+     */
+    static View of(String body) {
+        return new Tabled(body + "\n", RegionView::columns);
+    }
+
+    private static Table columns(Object tree) {
+        List<?> regions =
+                Json.field(tree, "regions") == null ? List.of(tree) : Json.list(tree, "regions");
+        List<List<String>> rows = new ArrayList<>();
+        for (Object region : regions) {
+            Object epoch = Json.field(region, "epoch");
+            rows.add(
+                    List.of(
+                            Json.text(region, "id"),
+                            key(region, "start_key", "(start)"),
+                            key(region, "end_key", "(end)"),
+                            peers(region),
+                            Json.text(region, "approximate_size") + " MiB",
+                            Json.text(epoch, "version") + "." + Json.text(epoch, "conf_ver")));
+        }
+        return new Table(List.of("ID", "FROM", "UNTIL", "STORES", "SIZE", "EPOCH"), rows);
+    }
+
+    private static String key(Object region, String name, String none) {
+        String text = Json.text(region, name);
+        return text.isEmpty() ? none : KeyLabel.of(text);
+    }
+
+    /** Stores of the peers: the leader's with a star, others marked by what is wrong with them. */
+    private static String peers(Object region) {
+        String leader = Json.text(Json.field(region, "leader"), "id");
+        List<String> down = new ArrayList<>();
+        for (Object peer : Json.list(region, "down_peers")) {
+            down.add(Json.text(Json.field(peer, "peer"), "id"));
+        }
+        List<String> pending = new ArrayList<>();
+        for (Object peer : Json.list(region, "pending_peers")) {
+            pending.add(Json.text(peer, "id"));
+        }
+        List<String> texts = new ArrayList<>();
+        for (Object peer : Json.list(region, "peers")) {
+            String id = Json.text(peer, "id");
+            String mark = id.equals(leader) ? "*" : "";
+            if (Json.text(peer, "role_name").equals("Learner")) {
+                mark += " learner";
+            }
+            if (down.contains(id)) {
+                mark += " down";
+            } else if (pending.contains(id)) {
+                mark += " pending";
+            }
+            texts.add(Json.text(peer, "store_id") + mark);
+        }
+        return String.join(", ", texts);
+    }
+}

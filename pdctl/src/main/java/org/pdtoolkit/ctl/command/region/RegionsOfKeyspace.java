@@ -1,0 +1,59 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.HexFormat;
+import java.util.List;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.keys.KeyspaceKeys;
+
+/** {@code region keyspace id}: the regions with a keyspace's keys, or with those of one table. */
+final class RegionsOfKeyspace {
+    private static final String EXAMPLE = "pdctl region keyspace id 1 table-id 45";
+
+    private RegionsOfKeyspace() {}
+
+    static Node node() {
+        Node id =
+                RegionCommand.here(
+                                Node.command(
+                                        "id",
+                                        "Lists the regions of a keyspace.",
+                                        RegionsOfKeyspace::run))
+                        .argument("ID", "a keyspace")
+                        .words("[table-id TABLE] [LIMIT]", "only one table; so many at most")
+                        .example("pdctl region keyspace id 1 100", EXAMPLE);
+        return Node.group("keyspace", "Lists the regions of a keyspace.").with(id);
+    }
+
+    private static void run(Invocation call) {
+        int id = KeyspaceKeys.id(call.argument(0), EXAMPLE);
+        List<String> words = call.arguments().subList(1, call.arguments().size());
+        if (words.size() < 2) {
+            String query = words.isEmpty() ? "" : "?limit=" + RegionCommand.limit(words.get(0));
+            RegionCommand.regions(call, RegionCommand.REGIONS + "/keyspace/id/" + id + query);
+            return;
+        }
+        if (!words.get(0).equals("table-id") || words.size() > 3) {
+            throw CtlException.usage(
+                    "'" + String.join(" ", words) + "' is neither a limit nor a table",
+                    "for example: " + EXAMPLE);
+        }
+        long table = Long.parseLong(Ids.decimal(words.get(1), "table id", EXAMPLE));
+        KeyspaceKeys keys = KeyspaceKeys.ofTable(id, table);
+        String path =
+                RegionCommand.REGIONS
+                        + "/key?key="
+                        + segment(keys.start())
+                        + "&end_key="
+                        + segment(keys.end())
+                        + (words.size() > 2 ? "&limit=" + RegionCommand.limit(words.get(2)) : "");
+        RegionCommand.regions(call, path);
+    }
+
+    private static String segment(String hex) {
+        return Keys.segment(HexFormat.of().parseHex(hex));
+    }
+}

@@ -1,0 +1,55 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.RegionFacts;
+
+/** The key space in slices of neighbouring regions, about as many in each. */
+final class Slices {
+    static final int UNSEEN_COUNT = 100;
+
+    private Slices() {}
+
+    /** At most {@code count} of them. */
+    static List<List<RegionFacts>> of(List<RegionFacts> regions, int count) {
+        int slices = Math.min(count, regions.size());
+        List<List<RegionFacts>> cut = new ArrayList<>();
+        for (int i = 0; i < slices; i++) {
+            int from = (int) ((long) regions.size() * i / slices);
+            int until = (int) ((long) regions.size() * (i + 1) / slices);
+            cut.add(regions.subList(from, until));
+        }
+        return cut;
+    }
+
+    /** For programs: what the picture shows, in a hundred slices. */
+    static List<Map<String, Object>> tree(List<RegionFacts> regions) {
+        List<Map<String, Object>> tree = new ArrayList<>();
+        for (List<RegionFacts> slice : of(regions, UNSEEN_COUNT)) {
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("start_key", slice.get(0).startKey());
+            item.put("regions", slice.size());
+            item.put("size_mib", slice.stream().mapToLong(RegionFacts::sizeMib).sum());
+            item.put("flow_bytes", slice.stream().mapToLong(RegionFacts::flowBytes).sum());
+            Map<Long, Integer> leaders = new TreeMap<>();
+            slice.forEach(region -> leaders.merge(region.leaderStore(), 1, Integer::sum));
+            Map<String, Object> named = new LinkedHashMap<>();
+            leaders.forEach((store, led) -> named.put(Long.toString(store), led));
+            item.put("leaders", named);
+            tree.add(item);
+        }
+        return tree;
+    }
+
+    /** For example "302 regions, 19.0 GiB". */
+    static String total(List<RegionFacts> regions) {
+        long mib = regions.stream().mapToLong(RegionFacts::sizeMib).sum();
+        return String.format(java.util.Locale.ROOT, "%,d", regions.size())
+                + (regions.size() == 1 ? " region, " : " regions, ")
+                + Sizes.text(mib << 20);
+    }
+}

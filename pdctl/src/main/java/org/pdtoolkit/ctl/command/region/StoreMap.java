@@ -1,0 +1,107 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.RegionFacts;
+import org.pdtoolkit.ctl.render.Paint;
+import org.pdtoolkit.ctl.render.Ramp;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.View;
+
+/** A line for each store: which part of the leaders of each slice of the key space it has. */
+record StoreMap(List<RegionFacts> regions) implements View {
+    private static final int AROUND_LINES = 5;
+    private static final int LINES_MAX = 3;
+    private static final int COUNT_COLUMNS = 9;
+
+    @Override
+    public String raw() {
+        return Json.pretty(tree());
+    }
+
+    @Override
+    public Object tree() {
+        return Slices.tree(regions);
+    }
+
+    @Override
+    public boolean humanOnTerminal() {
+        return true;
+    }
+
+    @Override
+    public String drawn(Screen screen, Paint paint) {
+        Map<Long, Integer> led = new HashMap<>();
+        for (RegionFacts region : regions) {
+            region.stores().forEach(store -> led.merge(store, 0, Integer::sum));
+            if (region.leaderStore() > 0) {
+                led.merge(region.leaderStore(), 1, Integer::sum);
+            }
+        }
+        List<Long> stores = new ArrayList<>(led.keySet());
+        stores.sort(Comparator.naturalOrder());
+        int lines = Math.max(1, screen.rows() - AROUND_LINES);
+        if (stores.size() > lines) {
+            // The most loaded ones tell most.
+            stores.sort(Comparator.comparing(led::get, Comparator.reverseOrder()));
+        }
+        List<Long> shown = stores.subList(0, Math.min(lines, stores.size()));
+        int room = Math.max(1, screen.width() - KeySpaceMap.LABEL_COLUMNS - COUNT_COLUMNS);
+        int width = Math.max(1, room / Math.max(1, regions.size()));
+        List<List<RegionFacts>> slices = Slices.of(regions, room);
+        Ramp ramp = new Ramp(paint);
+        List<Map<Long, Double>> shares = slices.stream().map(StoreMap::shares).toList();
+        // Twice a fair share is the lightest at least, so that an even cluster looks calm.
+        double most = Math.min(1, 2.0 / Math.max(1, stores.size()));
+        for (Map<Long, Double> share : shares) {
+            most = Math.max(most, share.values().stream().max(Double::compare).orElse(0.0));
+        }
+        double full = most;
+        int thick = Math.max(1, Math.min(LINES_MAX, lines / Math.max(1, shown.size())));
+        StringBuilder text = new StringBuilder(Slices.total(regions));
+        text.append(", which store leads them\n");
+        for (long store : shown) {
+            double[] levels =
+                    shares.stream().mapToDouble(s -> s.getOrDefault(store, -1.0) / full).toArray();
+            String row = ramp.row(levels, width);
+            for (int i = 0; i < thick; i++) {
+                String name = i == 0 ? "store " + store : "";
+                text.append(SafeText.cell(name, KeySpaceMap.LABEL_COLUMNS)).append(row);
+                text.append(i == 0 ? " " + led.get(store) : "").append('\n');
+            }
+        }
+        text.append(keys(slices, width, paint)).append('\n');
+        text.append("0 ").append(ramp.scale()).append(' ').append(Math.round(full * 100));
+        text.append(" % of the leaders of a slice");
+        int hidden = stores.size() - shown.size();
+        text.append(hidden > 0 ? "; " + hidden + " stores with fewer are left out" : "");
+        return text.append('\n').toString();
+    }
+
+    /** The part of the leaders that each store has; a store without any peer is left out. */
+    private static Map<Long, Double> shares(List<RegionFacts> slice) {
+        Map<Long, Double> shares = new HashMap<>();
+        for (RegionFacts region : slice) {
+            region.stores().forEach(store -> shares.merge(store, 0.0, Double::sum));
+            shares.computeIfPresent(region.leaderStore(), (s, n) -> n + 1.0 / slice.size());
+        }
+        return shares;
+    }
+
+    /** Keys below the slices that they begin, as many as there is room for. */
+    private static String keys(List<List<RegionFacts>> slices, int width, Paint paint) {
+        StringBuilder line = new StringBuilder(" ".repeat(KeySpaceMap.LABEL_COLUMNS));
+        int every = Math.max(1, (KeySpaceMap.LABEL_COLUMNS + width) / width);
+        for (int i = 0; i + every / 2 < slices.size(); i += every) {
+            String key = KeySpaceMap.label(slices.get(i).get(0), paint);
+            int room = Math.min(every, slices.size() - i) * width;
+            line.append(SafeText.cell("|" + key.strip(), room));
+        }
+        return line.toString().stripTrailing();
+    }
+}

@@ -1,0 +1,120 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.keys.OrderedBytes;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * {@code region invalid-tiflash-key}: regions that end within a row, where the handle has a ninth
+ * byte. TiFlash cannot read such a border; merging the region with the next one removes it.
+ */
+final class TiflashKeys {
+    private static final int LIMIT = 8_192;
+
+    /** Where the parts of a row's key begin: t, eight bytes of the table, _r, and the handle. */
+    private static final int TABLE = 1;
+
+    private static final int MARK = 9;
+    private static final int ROW_LENGTH = 20;
+
+    private TiflashKeys() {}
+
+    static Node node() {
+        return RegionCommand.here(
+                        Node.command(
+                                "invalid-tiflash-key",
+                                "Finds regions whose end TiFlash cannot read.",
+                                TiflashKeys::run))
+                .option("--limit", "N", "regions read at a time; " + LIMIT + " is the default")
+                .flag("--auto-fix", "merge each with the region behind it")
+                .example("pdctl region invalid-tiflash-key");
+    }
+
+    private static void run(Invocation call) {
+        long begin = System.nanoTime();
+        String limit =
+                call.option("--limit") == null
+                        ? Integer.toString(LIMIT)
+                        : RegionCommand.limit(call.option("--limit"));
+        List<Object> results = new ArrayList<>();
+        int count = 0;
+        Object open = null;
+        String from = "";
+        do {
+            byte[] key = HexFormat.of().parseHex(from);
+            String path =
+                    RegionCommand.REGIONS + "/key?key=" + Keys.segment(key) + "&limit=" + limit;
+            List<?> regions =
+                    Json.list(Json.parse(RegionCommand.get(call, path).body()), "regions");
+            for (Object region : regions) {
+                if (open != null) {
+                    results.add(result(call, open, region));
+                }
+                open = table(region) == null ? null : region;
+                from = Json.text(region, "end_key");
+            }
+            count += regions.size();
+            if (regions.isEmpty()) {
+                break;
+            }
+        } while (!from.isEmpty());
+        Map<String, Object> shown = new LinkedHashMap<>();
+        shown.put("scan_count", count);
+        shown.put("scan_duration", Durations.format(System.nanoTime() - begin));
+        shown.put("count", results.size());
+        shown.put("results", results);
+        call.show(View.body(Json.pretty(shown)));
+    }
+
+    /** The table whose row a region's end cuts; {@code null} for any other end. */
+    private static Long table(Object region) {
+        byte[] key = OrderedBytes.decode(HexFormat.of().parseHex(Json.text(region, "end_key")));
+        boolean cut =
+                key != null
+                        && key.length == ROW_LENGTH
+                        && key[0] == 't'
+                        && key[MARK] == '_'
+                        && key[MARK + 1] == 'r'
+                        && key[ROW_LENGTH - 1] != 0;
+        return cut ? ByteBuffer.wrap(key).getLong(TABLE) ^ Long.MIN_VALUE : null;
+    }
+
+    private static Map<String, Object> result(Invocation call, Object region, Object next) {
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("region_id", Json.field(region, "id"));
+        result.put("key", Json.text(region, "end_key"));
+        result.put("table_id", table(region));
+        result.put("status", "merge_skipped");
+        if (call.flag("--auto-fix")) {
+            merge(call, region, next, result);
+        }
+        return result;
+    }
+
+    private static void merge(
+            Invocation call, Object region, Object next, Map<String, Object> result) {
+        Map<String, Object> order = new TreeMap<>();
+        order.put("name", "merge-region");
+        order.put("source_region_id", Json.field(region, "id"));
+        order.put("target_region_id", Json.field(next, "id"));
+        try {
+            call.client().post("merge the regions", "/pd/api/v1/operators", Json.compact(order));
+            result.put("status", "merge_request_sent");
+        } catch (CtlException e) {
+            result.put("status", "merge_failed");
+            result.put("description", e.getMessage());
+        }
+    }
+}

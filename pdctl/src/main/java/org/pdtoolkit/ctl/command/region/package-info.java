@@ -1,0 +1,2 @@
+/** Commands for regions, their keys and their load. */
+package org.pdtoolkit.ctl.command.region;

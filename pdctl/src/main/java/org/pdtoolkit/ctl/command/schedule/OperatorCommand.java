@@ -1,0 +1,229 @@
+package org.pdtoolkit.ctl.command.schedule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.OperatorWords;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+
+/** {@code operator}: what PD does to regions, and orders by hand. */
+public final class OperatorCommand {
+    private static final String OPERATORS = "/pd/api/v1/operators";
+    private static final List<String> KINDS = List.of("admin", "leader", "region", "waiting");
+    private static final List<String> POLICIES = List.of("scan", "approximate", "usekey");
+    private static final List<String> ROLES = List.of("leader", "voter", "follower", "learner");
+
+    private OperatorCommand() {}
+
+    public static Node node() {
+        return Node.group("operator", "Shows and gives orders to regions.")
+                .with(
+                        Node.command("show", "Lists the operators that run.", OperatorCommand::show)
+                                .optional("KIND", "only of this kind", KINDS)
+                                .example("pdctl operator show"))
+                .with(
+                        Node.command(
+                                        "check",
+                                        "Shows the last operator of a region.",
+                                        OperatorCommand::check)
+                                .optional("REGION", "a region; none: all that run", List.of())
+                                .example("pdctl operator check 2"))
+                .with(
+                        Node.command("remove", "Cancels an operator.", OperatorCommand::remove)
+                                .argument("REGION", "its region")
+                                .example("pdctl operator remove 2"))
+                .with(
+                        Node.command(
+                                        "history",
+                                        "Lists the operators of the last ten minutes.",
+                                        OperatorCommand::history)
+                                .optional("SINCE", "unix time in seconds", List.of())
+                                .example("pdctl operator history"))
+                .with(add());
+    }
+
+    private static void show(Invocation call) {
+        List<String> words = call.arguments();
+        if (!words.isEmpty() && !KINDS.contains(words.get(0))) {
+            // PD would answer with nothing, as if none ran.
+            throw CtlException.usage(
+                    "'" + words.get(0) + "' is not a kind; expected " + String.join(", ", KINDS),
+                    "for example: pdctl operator show admin");
+        }
+        get(call, words.isEmpty() ? "" : "?kind=" + words.get(0));
+    }
+
+    private static void check(Invocation call) {
+        List<String> words = call.arguments();
+        get(call, words.isEmpty() ? "" : "/" + region(words.get(0)));
+    }
+
+    private static void history(Invocation call) {
+        List<String> words = call.arguments();
+        String since = words.isEmpty() ? "" : "?from=" + Pages.segment(words.get(0));
+        get(call, "/records" + since);
+    }
+
+    private static void get(Invocation call, String rest) {
+        Pages.show(call, "get the operators", OPERATORS + rest, OperatorWords::table);
+    }
+
+    private static void remove(Invocation call) {
+        String region = region(call.argument(0));
+        call.client().delete("cancel the operator", OPERATORS + "/" + region);
+        call.success(Map.of("region_id", region));
+    }
+
+    private static String region(String text) {
+        return Ids.decimal(text, "region id", "pdctl operator check 2");
+    }
+
+    private static Node add() {
+        return Node.group("add", "Gives an order to a region.")
+                .with(
+                        order("transfer-leader", "Lets the peer on a store lead.", "to_store_id")
+                                .example("pdctl operator add transfer-leader 2 3"))
+                .with(transferRegion())
+                .with(
+                        Node.command(
+                                        "transfer-peer",
+                                        "Moves a peer from one store to another.",
+                                        call ->
+                                                post(
+                                                        call,
+                                                        "transfer-peer",
+                                                        "region_id",
+                                                        "from_store_id",
+                                                        "to_store_id"))
+                                .argument("REGION", "a region")
+                                .argument("FROM", "a store with a peer", Live.STORES)
+                                .argument("TO", "a store without one", Live.STORES)
+                                .example("pdctl operator add transfer-peer 2 1 4"))
+                .with(
+                        order("add-peer", "Adds a peer on a store.", "store_id")
+                                .example("pdctl operator add add-peer 2 4"))
+                .with(
+                        order("add-learner", "Adds a learner on a store.", "store_id")
+                                .example("pdctl operator add add-learner 2 4"))
+                .with(
+                        order("remove-peer", "Removes the peer on a store.", "store_id")
+                                .example("pdctl operator add remove-peer 2 4"))
+                .with(
+                        Node.command(
+                                        "merge-region",
+                                        "Merges a region into its neighbour.",
+                                        call ->
+                                                post(
+                                                        call,
+                                                        "merge-region",
+                                                        "source_region_id",
+                                                        "target_region_id"))
+                                .argument("SOURCE", "a region, which will be gone")
+                                .argument("TARGET", "the region beside it")
+                                .example("pdctl operator add merge-region 2 4"))
+                .with(split())
+                .with(
+                        Node.command(
+                                        "scatter-region",
+                                        "Spreads a region's peers anew.",
+                                        call -> post(call, "scatter-region", "region_id"))
+                                .argument("REGION", "a region")
+                                .example("pdctl operator add scatter-region 2"));
+    }
+
+    private static Node order(String name, String summary, String storeField) {
+        return Node.command(name, summary, call -> post(call, name, "region_id", storeField))
+                .argument("REGION", "a region")
+                .argument("STORE", "a store", Live.STORES);
+    }
+
+    /** Sends the arguments as numbers under the given names. */
+    private static void post(Invocation call, String name, String... fields) {
+        Map<String, Object> body = new TreeMap<>();
+        body.put("name", name);
+        for (int i = 0; i < fields.length; i++) {
+            body.put(fields[i], id(call.argument(i), fields[i]));
+        }
+        add(call, body);
+    }
+
+    private static void add(Invocation call, Map<String, Object> body) {
+        Deeds.post(call, "add the operator", OPERATORS, body);
+    }
+
+    private static Json.Num id(String text, String field) {
+        String what = field.contains("store") ? "store id" : "region id";
+        return new Json.Num(Ids.decimal(text, what, "pdctl operator add transfer-leader 2 3"));
+    }
+
+    private static Node transferRegion() {
+        return Node.command(
+                        "transfer-region",
+                        "Moves a region's peers to the given stores.",
+                        OperatorCommand::moveRegion)
+                .argument("REGION", "a region")
+                .words("STORE [ROLE]...", "stores, each with what its peer shall be")
+                .about("ROLE is leader, voter, follower or learner; for each store, or for none.")
+                .example("pdctl operator add transfer-region 2 1 leader 2 follower 4 follower");
+    }
+
+    private static void moveRegion(Invocation call) {
+        List<String> words = call.arguments();
+        List<Object> stores = new ArrayList<>();
+        List<Object> roles = new ArrayList<>();
+        for (String word : words.subList(1, words.size())) {
+            if (ROLES.contains(word.toLowerCase(Locale.ROOT))) {
+                roles.add(word.toLowerCase(Locale.ROOT));
+            } else {
+                stores.add(id(word, "to_store_ids"));
+            }
+        }
+        if (stores.isEmpty() || (!roles.isEmpty() && roles.size() != stores.size())) {
+            throw CtlException.usage(
+                    stores.isEmpty() ? "a store is missing" : "roles and stores do not match",
+                    "for example: pdctl operator add transfer-region 2 1 leader 2 follower");
+        }
+        Map<String, Object> body = new TreeMap<>();
+        body.put("name", "transfer-region");
+        body.put("region_id", id(words.get(0), "region_id"));
+        body.put("to_store_ids", stores);
+        if (!roles.isEmpty()) {
+            body.put("peer_roles", roles);
+        }
+        add(call, body);
+    }
+
+    private static Node split() {
+        return Node.command("split-region", "Splits a region.", OperatorCommand::splitRegion)
+                .argument("REGION", "a region")
+                .option("--policy", "POLICY", "scan (default), approximate or usekey")
+                .option("--keys", "KEY", "where to split, in hex, with the policy usekey")
+                .example("pdctl operator add split-region 2 --policy approximate");
+    }
+
+    private static void splitRegion(Invocation call) {
+        String policy = call.option("--policy") == null ? "scan" : call.option("--policy");
+        if (!POLICIES.contains(policy)) {
+            throw CtlException.usage(
+                    "'" + policy + "' is not a policy; expected scan, approximate or usekey",
+                    "for example: pdctl operator add split-region 2 --policy scan");
+        }
+        Map<String, Object> body = new TreeMap<>();
+        body.put("name", "split-region");
+        body.put("region_id", id(call.argument(0), "region_id"));
+        body.put("policy", policy);
+        if (call.option("--keys") != null) {
+            body.put("keys", List.of(call.option("--keys")));
+        }
+        add(call, body);
+    }
+}

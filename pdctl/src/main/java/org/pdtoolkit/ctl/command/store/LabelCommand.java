@@ -1,0 +1,98 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code label}: where the stores are, and how far apart the replicas. */
+public final class LabelCommand {
+    private static final String LABELS = "/pd/api/v1/labels";
+
+    private LabelCommand() {}
+
+    public static Node node() {
+        return Pages.node("label", "Lists the labels of all stores.", "get the labels", LABELS)
+                .example("pdctl label")
+                .with(
+                        Node.command(
+                                        "store",
+                                        "Lists the stores with a label.",
+                                        LabelCommand::stores)
+                                .optional("KEY", "a regular expression", Live.LABELS)
+                                .optional("VALUE", "the same", List.of())
+                                .example("pdctl label store zone z1"))
+                .with(
+                        Node.command(
+                                        "isolation",
+                                        "Shows which label keeps each region's replicas apart.",
+                                        LabelCommand::isolation)
+                                .optional("KEY", "only regions kept apart by this one", Live.LABELS)
+                                .about(
+                                        "The keys are those of the setting location-labels, the"
+                                                + " largest place first.")
+                                .example("pdctl label isolation", "pdctl label isolation host"));
+    }
+
+    private static void stores(Invocation call) {
+        List<String> words = call.arguments();
+        String name = words.isEmpty() ? "" : Pages.segment(words.get(0));
+        String value = words.size() < 2 ? "" : Pages.segment(words.get(1));
+        String path = LABELS + "/stores?name=" + name + "&value=" + value;
+        call.show(StoreCommand.listed(call.client().get("get the stores", path).body()));
+    }
+
+    private static void isolation(Invocation call) {
+        Object stores = page(call, "get the stores", "/pd/api/v1/stores");
+        Object regions = page(call, "get the regions", "/pd/api/v1/regions");
+        Object settings = page(call, "get the settings", "/pd/api/v1/config/replicate");
+        Isolation isolation = new Isolation(Json.text(settings, "location-labels"), stores);
+        String only = call.arguments().isEmpty() ? "" : call.argument(0);
+        Map<String, Object> counts = new TreeMap<>();
+        List<Object[]> byRegion = new ArrayList<>();
+        for (Object region : Json.list(regions, "regions")) {
+            String label = isolation.of(region);
+            if (only.isEmpty() || only.equals(label)) {
+                counts.merge(label, 1, (a, b) -> (Integer) a + (Integer) b);
+                byRegion.add(new Object[] {Long.parseLong(Json.text(region, "id")), label});
+            }
+        }
+        byRegion.sort((a, b) -> Long.compareUnsigned((Long) a[0], (Long) b[0]));
+        Map<String, Object> labels = new LinkedHashMap<>();
+        byRegion.forEach(entry -> labels.put(entry[0].toString(), entry[1]));
+        call.show(new IsolationView(counts, labels));
+    }
+
+    private static Object page(Invocation call, String what, String path) {
+        return Json.parse(call.client().get(what, path).body());
+    }
+
+    private record IsolationView(Map<String, Object> counts, Map<String, Object> regions)
+            implements View {
+        @Override
+        public String raw() {
+            return "label-count:" + goMap(counts) + ",region-map:" + goMap(regions) + "\n";
+        }
+
+        private static String goMap(Map<String, Object> map) {
+            List<String> entries = new ArrayList<>();
+            map.forEach((key, value) -> entries.add(key + ":" + value));
+            return "map[" + String.join(" ", entries) + "]";
+        }
+
+        @Override
+        public Object tree() {
+            Map<String, Object> tree = new LinkedHashMap<>();
+            tree.put("label-count", counts);
+            tree.put("region-map", regions);
+            return tree;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package org.pdtoolkit.ctl.command.store;
+
+import org.pdtoolkit.ctl.cli.Action;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+
+/** {@code stores}: what older scripts call some commands of {@code store}. */
+public final class OldStores {
+    private static final String STORES = "/pd/api/v1/stores";
+
+    private OldStores() {}
+
+    public static Node node() {
+        return Node.group("stores", "The older name of some commands of 'store'.")
+                .with(
+                        old("show", "store", call -> Pages.show(call, "get the stores", STORES))
+                                .with(
+                                        old("limit", "store limit", StoreCommand::limits)
+                                                .words("TYPE", "add-peer or remove-peer")))
+                .with(
+                        Node.group("set", "The older name of 'store limit all'.")
+                                .with(
+                                        old("limit", "store limit all", StoreCommand::limitAll)
+                                                .words("RATE [TYPE]", "as in 'store limit'")))
+                .with(
+                        Confirmation.flag(
+                                old(
+                                        "remove-tombstone",
+                                        "store remove-tombstone",
+                                        StoreCommand::removeTombstones)))
+                .hidden();
+    }
+
+    private static Node old(String name, String today, Action action) {
+        return Node.command(
+                name,
+                "The older name of '" + today + "'.",
+                call -> {
+                    call.note("'pdctl " + today + "' is the name of this command today");
+                    action.run(call);
+                });
+    }
+}

@@ -1,0 +1,358 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.Arguments;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.LoadTables;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code store}: where the data are, and how much each store takes. */
+public final class StoreCommand {
+    private static final String STORES = "/pd/api/v1/stores";
+    private static final String STORE = "/pd/api/v1/store/";
+    private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
+    private static final List<String> CHECKED =
+            List.of("up", "offline", "tombstone", "disconnected", "down");
+    private static final List<String> LIMITS = List.of("add-peer", "remove-peer");
+    private static final String EXAMPLE = "pdctl store 1";
+
+    private StoreCommand() {}
+
+    public static Node node() {
+        return Node.command("store", "Shows the stores, or one of them.", StoreCommand::show)
+                .optional("ID", "a store; none: all that are not tombstones", Live.STORES)
+                .option("--state", "STATE", "only stores that are up, offline or tombstone")
+                .example(EXAMPLE, "pdctl store --state offline")
+                .with(
+                        Node.command("check", "Lists the stores in a state.", StoreCommand::check)
+                                .argument("STATE", "up, offline and so on", CHECKED)
+                                .example("pdctl store check down"))
+                .with(delete())
+                .with(cancelDelete())
+                .with(label())
+                .with(weight())
+                .with(limit())
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "remove-tombstone",
+                                                "Forgets the stores that are tombstones.",
+                                                StoreCommand::removeTombstones))
+                                .example("pdctl store remove-tombstone"));
+    }
+
+    private static void show(Invocation call) {
+        List<String> arguments = call.arguments();
+        if (arguments.isEmpty()) {
+            String body = call.client().get("get the stores", STORES + states(call)).body();
+            call.show(new StoreView(body, Set.of("state", "node_state")));
+        } else {
+            String body = call.client().get("get the store", STORE + id(arguments.get(0))).body();
+            call.show(new StoreView(body, Set.of("state")));
+        }
+    }
+
+    private static String states(Invocation call) {
+        String given = call.option("--state");
+        if (given == null) {
+            return "";
+        }
+        StringBuilder query = new StringBuilder();
+        for (String word : given.split(",", -1)) {
+            int number = STATES.indexOf(capitalized(word));
+            if (number < 0) {
+                throw CtlException.usage(
+                        "'" + word + "' is not a state; expected up, offline or tombstone",
+                        "for example: pdctl store --state offline");
+            }
+            query.append(query.length() == 0 ? "?state=" : "&state=").append(number);
+        }
+        return query.toString();
+    }
+
+    private static String capitalized(String word) {
+        return word.isEmpty()
+                ? word
+                : word.substring(0, 1).toUpperCase(Locale.ROOT)
+                        + word.substring(1).toLowerCase(Locale.ROOT);
+    }
+
+    private static String id(String text) {
+        return Ids.decimal(text, "store id", EXAMPLE);
+    }
+
+    private static void check(Invocation call) {
+        String state = capitalized(call.argument(0));
+        String path = STORES + "/check?state=" + Pages.segment(state);
+        call.show(listed(call.client().get("get the stores", path).body()));
+    }
+
+    /** As {@link StoreView}, but with every byte that PD sent. */
+    static View listed(String body) {
+        return new Tabled(body + "\n", tree -> new StoreView(body, Set.of()).table());
+    }
+
+    private static Node delete() {
+        return Confirmation.flag(
+                        Node.command(
+                                "delete",
+                                "Takes a store out of service.",
+                                StoreCommand::deleteById))
+                .optional("ID", "a store", Live.STORES)
+                .about(
+                        "Its regions move to the other stores; when it is empty it becomes a"
+                                + " tombstone. 'pdctl store cancel-delete' takes it back before.")
+                .example("pdctl store delete 4")
+                .with(
+                        Confirmation.flag(
+                                        Node.command(
+                                                "addr",
+                                                "The same by address.",
+                                                StoreCommand::deleteByAddress))
+                                .argument("ADDRESS", "of a store, with its port")
+                                .example("pdctl store delete addr 10.0.1.5:20160"));
+    }
+
+    private static void deleteById(Invocation call) {
+        Arguments.require(call, "pdctl store delete 4", "ID");
+        delete(call, id(call.argument(0)));
+    }
+
+    private static void deleteByAddress(Invocation call) {
+        delete(call, byAddress(call, call.argument(0), ""));
+    }
+
+    private static void delete(Invocation call, String id) {
+        Confirmation.ask(
+                call,
+                "store " + id + " will give all its regions away and leave the cluster",
+                call.argument(0));
+        call.client().delete("delete store " + id, STORE + id);
+        call.success(Map.of("store_id", id));
+    }
+
+    /**
+     * @param state one the store must be in; empty: any
+     */
+    private static String byAddress(Invocation call, String address, String state) {
+        Object tree = Json.parse(call.client().get("get the stores", STORES).body());
+        for (Object each : Json.list(tree, "stores")) {
+            Object store = Json.field(each, "store");
+            if (Json.text(store, "address").equals(address)) {
+                String now = Json.text(store, "state_name");
+                if (!state.isEmpty() && !now.equals(state)) {
+                    throw notOffline(address, now);
+                }
+                return Json.text(store, "id");
+            }
+        }
+        throw new CtlException(
+                ExitCode.NOT_FOUND,
+                "no store has the address " + address,
+                "'pdctl store' shows the addresses");
+    }
+
+    private static CtlException notOffline(String store, String now) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                "store " + store + " is not offline but " + now + ": nothing to take back",
+                "'pdctl store --state offline' shows those that are being emptied");
+    }
+
+    private static Node cancelDelete() {
+        return Node.command(
+                        "cancel-delete",
+                        "Takes a deleted store back into service.",
+                        StoreCommand::cancelById)
+                .optional("ID", "a store that is offline", Live.STORES)
+                .example("pdctl store cancel-delete 4")
+                .with(
+                        Node.command("addr", "The same by address.", StoreCommand::cancelByAddress)
+                                .argument("ADDRESS", "of a store, with its port")
+                                .example("pdctl store cancel-delete addr 10.0.1.5:20160"));
+    }
+
+    private static void cancelById(Invocation call) {
+        Arguments.require(call, "pdctl store cancel-delete 4", "ID");
+        String id = id(call.argument(0));
+        Object tree = Json.parse(call.client().get("get store " + id, STORE + id).body());
+        String now = Json.text(Json.field(tree, "store"), "state_name");
+        if (!now.equals("Offline")) {
+            throw notOffline(id, now);
+        }
+        cancel(call, id);
+    }
+
+    private static void cancelByAddress(Invocation call) {
+        cancel(call, byAddress(call, call.argument(0), "Offline"));
+    }
+
+    private static void cancel(Invocation call, String id) {
+        call.client().post("take store " + id + " back", STORE + id + "/state?state=Up", null);
+        call.success(Map.of("store_id", id));
+    }
+
+    private static Node label() {
+        return Node.command("label", "Sets or deletes labels of a store.", StoreCommand::setLabel)
+                .argument("ID", "a store", Live.STORES)
+                .words("KEY=VALUE", "labels; with --delete one key")
+                .flag("-r", "--rewrite", "drop all labels that are not given")
+                .flag("-f", "--force", "the same")
+                .flag("-d", "--delete", "delete the label of that key")
+                .about("Labels say where a store is: replicas are spread over them.")
+                .example(
+                        "pdctl store label 1 zone=z1 host=h1", "pdctl store label 1 disk --delete");
+    }
+
+    private static void setLabel(Invocation call) {
+        String path = STORE + id(call.argument(0)) + "/label";
+        List<String> words = call.arguments().subList(1, call.arguments().size());
+        if (call.flag("--delete")) {
+            if (words.size() != 1) {
+                throw CtlException.usage(
+                        "--delete takes one key", "for example: pdctl store label 1 disk --delete");
+            }
+            String key = Json.compact(words.get(0));
+            String said = call.client().delete("delete the label", path, key).body();
+            call.show(new Deeds.Done(said));
+            return;
+        }
+        boolean rewrite = call.flag("--rewrite") || call.flag("--force");
+        Deeds.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels(words));
+    }
+
+    /** {@code key=value} words, or keys and values in turn as older scripts have them. */
+    private static Map<String, String> labels(List<String> words) {
+        Map<String, String> labels = new TreeMap<>();
+        boolean pairs = !words.isEmpty() && words.stream().allMatch(word -> word.contains("="));
+        if (pairs) {
+            for (String word : words) {
+                int at = word.indexOf('=');
+                labels.put(word.substring(0, at), word.substring(at + 1));
+            }
+            return labels;
+        }
+        if (words.isEmpty() || words.size() % 2 != 0) {
+            throw CtlException.usage(
+                    "expected labels as KEY=VALUE", "for example: pdctl store label 1 zone=z1");
+        }
+        for (int i = 0; i < words.size(); i += 2) {
+            labels.put(words.get(i), words.get(i + 1));
+        }
+        return labels;
+    }
+
+    private static Node weight() {
+        return Node.command(
+                        "weight",
+                        "Sets how much of the load a store gets.",
+                        StoreCommand::setWeight)
+                .argument("ID", "a store", Live.STORES)
+                .argument("LEADER", "weight of leaders; 1 is the default")
+                .argument("REGION", "weight of regions; 1 is the default")
+                .dashedArguments()
+                .example("pdctl store weight 1 2 1");
+    }
+
+    private static void setWeight(Invocation call) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("leader", number(call.argument(1), 0, "weight", "pdctl store weight 1 2 1"));
+        body.put("region", number(call.argument(2), 0, "weight", "pdctl store weight 1 2 1"));
+        Deeds.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
+    }
+
+    private static Json.Num number(String text, double above, String what, String example) {
+        try {
+            double value = Double.parseDouble(text);
+            if (value >= above && value < Double.POSITIVE_INFINITY) {
+                String whole = Long.toString((long) value);
+                return new Json.Num(value == (long) value ? whole : Double.toString(value));
+            }
+        } catch (NumberFormatException e) {
+            // Reported below with the text the user typed.
+        }
+        throw CtlException.usage(
+                "'" + text + "' is not a " + what + "; expected a number of at least " + above,
+                "for example: " + example);
+    }
+
+    private static Node limit() {
+        return Node.command(
+                        "limit",
+                        "Shows or sets how many peers a minute a store takes in and gives away.",
+                        StoreCommand::limits)
+                .words("[ID|all] [KEY VALUE...] [RATE] [TYPE]", "none: show the limits")
+                .about(
+                        "TYPE is add-peer or remove-peer; without it both are set. Behind 'all',"
+                                + " labels narrow it to the stores that have one of them.")
+                .example("pdctl store limit", "pdctl store limit 1 30", "pdctl store limit all 20");
+    }
+
+    static void limits(Invocation call) {
+        limits(call, new ArrayList<>(call.arguments()));
+    }
+
+    /** The same behind 'all'. */
+    static void limitAll(Invocation call) {
+        List<String> words = new ArrayList<>(List.of("all"));
+        words.addAll(call.arguments());
+        limits(call, words);
+    }
+
+    private static void limits(Invocation call, List<String> words) {
+        String type = words.isEmpty() ? "" : words.get(words.size() - 1);
+        if (LIMITS.contains(type)) {
+            words.remove(words.size() - 1);
+        } else {
+            type = "";
+        }
+        if (words.isEmpty()) {
+            String query = type.isEmpty() ? "" : "?type=" + type;
+            String path = STORES + "/limit" + query;
+            Pages.show(call, "get the limits", path, LoadTables::storesOutside);
+            return;
+        }
+        String example = "pdctl store limit 1 30";
+        if (words.size() < 2) {
+            throw CtlException.usage("a rate is missing", "for example: " + example);
+        }
+        Map<String, Object> body = new TreeMap<>();
+        body.put("rate", number(words.remove(words.size() - 1), 0.001, "rate", example));
+        if (!type.isEmpty()) {
+            body.put("type", type);
+        }
+        String whom = words.remove(0);
+        if (!words.isEmpty()) {
+            if (!whom.equals("all")) {
+                throw CtlException.usage(
+                        "labels go with 'all' only",
+                        "for example: pdctl store limit all zone z1 30");
+            }
+            body.put("labels", labels(words));
+        }
+        String path = whom.equals("all") ? STORES + "/limit" : STORE + id(whom) + "/limit";
+        Deeds.post(call, "set the limit", path, body);
+    }
+
+    static void removeTombstones(Invocation call) {
+        Confirmation.ask(call, "all tombstones will be forgotten for good", "remove-tombstone");
+        call.client().delete("remove the tombstones", STORES + "/remove-tombstone");
+        call.success(Map.of());
+    }
+}

@@ -1,0 +1,2 @@
+/** Commands for stores and their labels. */
+package org.pdtoolkit.ctl.command.store;
