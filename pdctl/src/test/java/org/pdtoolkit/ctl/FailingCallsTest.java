@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.cli.Words;
 
 /**
  * Commands that fail: each says so with its exit code and on standard error, with a next step, and
- * leaves standard output empty. The answers are those of an original pd.
+ * leaves standard output empty. The answers are those of PD.
  */
 class FailingCallsTest {
     /** What a cluster that runs answers to questions that come before the refused request. */

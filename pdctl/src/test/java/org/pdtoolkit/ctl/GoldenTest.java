@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Replays recorded sessions of pd-ctl against an original PD: same words in, same bytes out. */
+/** Replays recorded sessions of pd-ctl against PD: same words in, same bytes out. */
 class GoldenTest {
     static Stream<Recording> recordings() throws IOException {
         try (InputStream in = GoldenTest.class.getResourceAsStream("/golden/pd-ctl.jsonl")) {

@@ -73,7 +73,7 @@ class StartTest {
                             "java.net.HttpURLConnection",
                             "java.net.http.",
                             "org.pdtoolkit.ctl.shell.",
-                            "command.HealthCommand",
+                            ".HealthCommand",
                             "java.util.logging.Logger ")) {
                 assertFalse(cli.err().contains(unwanted), unwanted);
             }

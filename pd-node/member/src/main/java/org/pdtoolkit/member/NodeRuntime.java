@@ -157,7 +157,7 @@ public final class NodeRuntime implements AutoCloseable {
         consensus = new ConsensusLoop(context, raft, log, transport, apply, state, promise, rules);
         LeaseIds leaseIds = new LeaseIds(identity.memberId(), environment.wallMillis());
         kv = new KvService(context, consensus, apply, machine, state, leaseIds);
-        etcd = kv.patientView();
+        etcd = kv.waitingForLeader();
         maintenance = new NodeMaintenance(ordered, machine, state, apply);
         corruption.connect(kv);
         removal = new Removal(context, options.name(), identity, membership, this::stopServing);

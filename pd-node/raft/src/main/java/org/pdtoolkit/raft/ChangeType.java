@@ -11,7 +11,7 @@ public enum ChangeType {
     /** Make it a learner, also out of a voter. */
     ADD_LEARNER_NODE;
 
-    /** The name the original uses in its logs. */
+    /** The name etcd uses in its logs. */
     String text() {
         return switch (this) {
             case ADD_NODE -> "ConfChangeAddNode";

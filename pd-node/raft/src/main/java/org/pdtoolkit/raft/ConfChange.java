@@ -176,7 +176,7 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
         return 31 * changes.hashCode() + 7 * transition.ordinal() + Arrays.hashCode(context);
     }
 
-    /** As the original prints it. */
+    /** As etcd prints it. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("transition:").append(transition.text());

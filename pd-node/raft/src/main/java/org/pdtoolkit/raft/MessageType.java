@@ -90,7 +90,7 @@ public enum MessageType {
         return kind == Kind.RESPONSE || kind == Kind.LOCAL_RESPONSE;
     }
 
-    /** The name the original uses in its logs. */
+    /** The name etcd uses in its logs. */
     @Override
     public String toString() {
         return text;

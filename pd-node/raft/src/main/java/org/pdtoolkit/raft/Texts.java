@@ -11,7 +11,7 @@ final class Texts {
         return String.format(Locale.ROOT, format, arguments);
     }
 
-    /** An id as the original prints it in logs. */
+    /** An id as etcd prints it in logs. */
     static String hex(long id) {
         return Long.toHexString(id);
     }

@@ -9,7 +9,7 @@ public enum Transition {
     /** Through a joint configuration that only a further, empty change leaves. */
     JOINT_EXPLICIT;
 
-    /** The name the original uses in its logs. */
+    /** The name etcd uses in its logs. */
     String text() {
         return switch (this) {
             case AUTO -> "ConfChangeTransitionAuto";

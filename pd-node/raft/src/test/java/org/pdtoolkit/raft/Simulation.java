@@ -488,10 +488,10 @@ final class Simulation {
     }
 
     /**
-     * The one way in which membership changes may end a group for good, known from the original: a
-     * leader was removed and went away before the others heard that its removal is committed. They
-     * still need its vote, and its longer log refuses them. Hence servers hand leadership over
-     * before they remove a leader.
+     * The one way in which membership changes may end a group for good, known from etcd: a leader
+     * was removed and went away before the others heard that its removal is committed. They still
+     * need its vote, and its longer log refuses them. Hence servers hand leadership over before
+     * they remove a leader.
      */
     boolean waitsForARemovedLeader() {
         for (Member member : members.values()) {

@@ -6,7 +6,7 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
 /**
  * Every error a client can meet: one row each, and the only place where its text is written.
  *
- * <p>Texts are wire contract: clients of the original compare words of many of them ({@code not
+ * <p>Texts are wire contract: clients of PD or etcd compare words of many of them ({@code not
  * leader}, {@code is not leader}, {@code mismatch cluster id}). A text is a {@link
  * java.util.Formatter} pattern; ids go in as texts, since they are unsigned.
  *
@@ -18,8 +18,6 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
  * the JSON gateway answers.
  *
  * <p>Errors about stores and regions have a catalogue of their own, {@link ClusterErrors}.
- *
- * <p>Source: design D10; the wire pages of the originals.
  */
 public enum ErrorCatalogue implements ErrorRow {
     // Who serves.
@@ -545,7 +543,7 @@ public enum ErrorCatalogue implements ErrorRow {
             unknown(),
             "bcrypt: password length exceeds 72 bytes",
             "choose a shorter password"),
-    // Ours: the original stops at such a request.
+    // Ours: PD or etcd stops at such a request.
     ALARM_UNKNOWN("PD-2075", invalid(), "etcdserver: unknown alarm or alarm action", Hints.REQUEST),
     ANSWER_TOO_LARGE(
             "PD-2076",

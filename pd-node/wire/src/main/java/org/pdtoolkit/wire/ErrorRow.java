@@ -58,7 +58,7 @@ public interface ErrorRow {
         return grpcCode().toStatus().withDescription(text(arguments));
     }
 
-    /** A gRPC status with the named text, as the original's normalised errors travel. */
+    /** A gRPC status with the named text, as PD's normalised errors travel. */
     default Status namedStatus(Object... arguments) {
         return grpcCode().toStatus().withDescription(namedText(arguments));
     }

@@ -4,8 +4,8 @@ package org.pdtoolkit.wire;
 public final class Version {
     /**
      * Version of this product as the {@code version} and {@code status} calls and the member
-     * records report it. The leading number is the level of the original whose API is served:
-     * clients parse it as a semantic version and switch features on by it.
+     * records report it. The leading number is the level of PD whose API is served: clients parse
+     * it as a semantic version and switch features on by it.
      */
     public static final String SERVER = "9.0.0-toolkit.1";
 

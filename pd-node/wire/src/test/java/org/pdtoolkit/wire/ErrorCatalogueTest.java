@@ -36,7 +36,7 @@ class ErrorCatalogueTest {
         assertTrue(row.httpStatus() >= 400 && row.httpStatus() < 600);
     }
 
-    // The table of the original: every text that a client may compare, with its statuses.
+    // The table of PD or etcd: every text that a client may compare, with its statuses.
     @ParameterizedTest
     @CsvFileSource(
             resources = "/errors/etcd.tsv",
@@ -74,7 +74,7 @@ class ErrorCatalogueTest {
         }
     }
 
-    // Words that clients of the original compare; see the "frozen strings" of the wire pages.
+    // Words that clients of PD or etcd compare; see the "frozen strings" of the wire pages.
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

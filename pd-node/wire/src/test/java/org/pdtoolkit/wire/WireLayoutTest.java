@@ -44,7 +44,7 @@ import org.pdtoolkit.wire.resource_manager.ResourceManagerOuterClass;
 import org.pdtoolkit.wire.v3electionpb.V3Electionpb;
 import org.pdtoolkit.wire.v3lockpb.V3Lockpb;
 
-/** Compares the generated descriptors with the tables of the original, in both directions. */
+/** Compares the generated descriptors with the tables of PD or etcd, in both directions. */
 class WireLayoutTest {
     private static final Map<String, FileDescriptor> FILES = files();
 

@@ -46,7 +46,7 @@ public final class Invocation {
     }
 
     /** For who wants to know how things stand: it fails at once where no member leads. */
-    public PdClient impatientClient() {
+    public PdClient failFastClient() {
         // One of its own, for the commands behind this one wait for a leader.
         return new PdClient(settings.connection());
     }

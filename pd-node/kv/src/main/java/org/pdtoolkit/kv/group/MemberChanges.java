@@ -8,7 +8,7 @@ import org.pdtoolkit.kv.KvException;
  * Changes of the cluster's members, and the list of them.
  *
  * <p>Thread: any; nothing blocks. Futures fail with {@link KvException}; a change completes once
- * this member has applied it. Source: etcd's Cluster service, reference section 9.
+ * this member has applied it. Source: etcd's Cluster service.
  */
 public interface MemberChanges {
     /**

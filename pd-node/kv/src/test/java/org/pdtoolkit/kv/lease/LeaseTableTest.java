@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 
-/** etcd.md section 8, clocks. */
+/** When leases run out. */
 class LeaseTableTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long EXTEND = SECOND;

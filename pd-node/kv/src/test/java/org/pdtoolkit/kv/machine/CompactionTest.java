@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.OpResult;
 
-/** etcd.md section 6. */
+/** Compaction of the history. */
 class CompactionTest {
     private final Machine machine = new Machine();
 

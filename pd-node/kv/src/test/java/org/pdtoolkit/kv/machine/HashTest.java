@@ -17,7 +17,7 @@ import org.pdtoolkit.kv.StoreHash;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.Space;
 
-/** etcd.md section 10, HashKV. */
+/** The hash that HashKV answers with. */
 class HashTest {
     private final Machine machine = new Machine();
 

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** etcd.md section 8, what is replicated. */
+/** The replicated state of leases. */
 class LeaseTest {
     private final Machine machine = new Machine();
 

@@ -18,7 +18,7 @@ import org.pdtoolkit.kv.WatchListener.EventType;
 
 /**
  * What the store should do, in the plainest form: a copy of all pairs for each revision. Written
- * from etcd.md sections 3 to 8 alone.
+ * from etcd's documented behaviour alone.
  */
 final class Model {
     private final TreeMap<Long, TreeMap<Bytes, KeyValue>> revisions = new TreeMap<>();

@@ -20,7 +20,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
-/** etcd.md section 4, Range. */
+/** Reading ranges of keys. */
 class RangeTest {
     private final Machine machine = new Machine();
 

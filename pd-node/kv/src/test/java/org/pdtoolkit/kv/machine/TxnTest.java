@@ -26,7 +26,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.storage.Batch;
 
-/** etcd.md section 5. */
+/** Transactions. */
 class TxnTest {
     private final Machine machine = new Machine();
 

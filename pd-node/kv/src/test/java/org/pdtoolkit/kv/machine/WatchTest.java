@@ -21,7 +21,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** etcd.md section 7, as far as it is not the wire's. */
+/** Watches, below the wire. */
 class WatchTest {
     private final Machine machine = new Machine();
 

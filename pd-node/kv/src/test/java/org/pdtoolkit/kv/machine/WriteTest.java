@@ -18,7 +18,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.storage.Batch;
 
-/** etcd.md section 3, and Put and DeleteRange of section 4. */
+/** Revisions, Put and DeleteRange. */
 class WriteTest {
     private final Machine machine = new Machine();
 

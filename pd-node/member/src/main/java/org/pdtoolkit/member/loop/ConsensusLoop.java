@@ -131,7 +131,7 @@ public final class ConsensusLoop implements Worker {
         this.reads = new ReadRounds(context, raft);
         this.succession =
                 new Succession(
-                        context, raft, transport, promise, () -> mailbox.offer(this::lookForTurn));
+                        context, raft, transport, promise, () -> mailbox.offer(this::pollForTurn));
     }
 
     // ---- from any thread ----------------------------------------------------------------------
@@ -297,7 +297,7 @@ public final class ConsensusLoop implements Worker {
         raft.tick();
         noteLostLeadership(led);
         promise.tick(context.now()).forEach(this::answerCandidate);
-        lookForTurn();
+        pollForTurn();
         reads.dropStale();
         if (raft.role() == Role.LEADER) {
             // Also proves leadership: its answer moves the fence.
@@ -315,8 +315,8 @@ public final class ConsensusLoop implements Worker {
         }
     }
 
-    private void lookForTurn() {
-        succession.look().forEach(this::answerCandidate);
+    private void pollForTurn() {
+        succession.poll().forEach(this::answerCandidate);
     }
 
     private void answerCandidate(Message request) {
@@ -346,7 +346,7 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (!promise.admits(message, context.now())) {
-            lookForTurn();
+            pollForTurn();
             return;
         }
         if (gone && message.type() == MessageType.PROP) {

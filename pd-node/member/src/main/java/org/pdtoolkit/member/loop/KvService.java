@@ -106,7 +106,7 @@ public final class KvService implements EtcdKv {
     }
 
     /** The same store for callers whose writes wait for a leader. */
-    public KvService patientView() {
+    public KvService waitingForLeader() {
         return new KvService(this, null, true, Proposal.ANY_TERM);
     }
 

@@ -42,7 +42,7 @@ public final class Succession {
     private long turnTerm = NONE;
 
     /**
-     * @param wake has {@link ConsensusLoop} call {@link #look} soon. Thread: any
+     * @param wake has {@link ConsensusLoop} call {@link #poll} soon. Thread: any
      */
     Succession(
             NodeContext context,
@@ -84,7 +84,7 @@ public final class Succession {
      *
      * @return requests for votes that may be answered now
      */
-    List<Message> look() {
+    List<Message> poll() {
         long now = context.now();
         List<Message> due = promise.due(now);
         if (due.isEmpty() && isCalled()) {

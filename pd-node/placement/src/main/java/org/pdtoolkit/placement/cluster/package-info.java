@@ -3,6 +3,6 @@
  *
  * <p>May import the root packages of placement and kv, {@code placement.election}, {@code
  * placement.keys} and {@code org.pdtoolkit.bytes}. Start with {@link
- * org.pdtoolkit.placement.cluster.ClusterIdentity}. Source: wire/pd-grpc.md §6 and §22.
+ * org.pdtoolkit.placement.cluster.ClusterIdentity}.
  */
 package org.pdtoolkit.placement.cluster;

@@ -68,7 +68,7 @@ public final class PlacementDriver
     private volatile Services services;
 
     /** Null while not promoted. Single writer: the owner. */
-    private volatile Office office;
+    private volatile ServingTerm servingTerm;
 
     /**
      * @param peers asks other members about the allocators of datacentres
@@ -164,7 +164,7 @@ public final class PlacementDriver
                         peers,
                         scheduling,
                         others,
-                        opened -> office = opened);
+                        opened -> servingTerm = opened);
         services = built;
         built.start();
     }
@@ -187,23 +187,23 @@ public final class PlacementDriver
 
     @Override
     public boolean serving() {
-        Office current = office;
+        ServingTerm current = servingTerm;
         return current != null && current.serving();
     }
 
     @Override
     public boolean promoted() {
-        return office != null;
+        return servingTerm != null;
     }
 
     @Override
     public long allocateTimestamps(long count) {
-        Office current = office;
+        ServingTerm current = servingTerm;
         if (current == null) {
             throw new PlacementException(PlacementError.NOT_LEADER, "not leader");
         }
         long timestamp = current.allocate(count);
-        if (office != current) {
+        if (servingTerm != current) {
             throw new PlacementException(
                     PlacementError.NOT_LEADER_ANYMORE, "stepped down meanwhile");
         }
@@ -400,7 +400,7 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<OpResult.Txn> write(Op.Txn txn) {
-        Office current = office;
+        ServingTerm current = servingTerm;
         return current == null || !current.serving()
                 ? failed(PlacementError.NOT_LEADER, "not leader")
                 : leaderKv.write(current.term(), txn);

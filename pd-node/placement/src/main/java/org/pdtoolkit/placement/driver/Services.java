@@ -61,7 +61,7 @@ final class Services {
             AllocatorPeers peers,
             Duty scheduling,
             List<Duty> others,
-            Consumer<Office> publish) {
+            Consumer<ServingTerm> publish) {
         this.clusterId = clusterId;
         KeyPath keys = new KeyPath(clusterId);
         clusterTime =
@@ -119,12 +119,13 @@ final class Services {
         priorities = new LeaderPriorities(kv, consensus, time, keys, election, config, events);
     }
 
-    private LeaderElection.Promotion promotion(Fence fence, Consumer<Office> publish) {
+    private LeaderElection.Promotion promotion(Fence fence, Consumer<ServingTerm> publish) {
         return new LeaderElection.Promotion() {
             @Override
             public void open(Term term) {
                 promoted = term;
-                publish.accept(new Office(term, timestamps.oracle(), allocators.global, fence));
+                publish.accept(
+                        new ServingTerm(term, timestamps.oracle(), allocators.global, fence));
             }
 
             @Override

@@ -7,8 +7,8 @@ import java.util.Deque;
  * Notices a member that wins the leader key again and again without ever getting to serve, so that
  * another one may try.
  *
- * <p>The original counts every campaign; a cluster that loses its leader three times in five
- * minutes then hands over for no reason. Only campaigns that won and failed count here.
+ * <p>PD counts every campaign; a cluster that loses its leader three times in five minutes then
+ * hands over for no reason. Only campaigns that won and failed count here.
  *
  * <p>Thread: owner.
  */

@@ -4,7 +4,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * Tells whether a term of office may still answer (design D5): its lease is valid, a quorum follows
+ * Tells whether a term of office may still answer (ADR 0002): its lease is valid, a quorum follows
  * this member as leader of the same Raft term, and the disk works.
  *
  * <p>Thread: any; reads only.

@@ -28,7 +28,7 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * The PD leader loop of one member (wire/pd-grpc.md §20.2 with design D5 and D6).
+ * The PD leader loop of one member (ADR 0002).
  *
  * <p>Only the Raft leader campaigns, so both leaderships stay on one server. It removes whatever
  * leader key it finds first: another member's fence has run out before this one could be elected,

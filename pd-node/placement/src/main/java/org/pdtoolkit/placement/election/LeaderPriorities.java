@@ -18,13 +18,12 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Keeps Raft leadership, and PD leadership with it, on the member that operators prefer
- * (wire/pd-grpc.md §20.1).
+ * Keeps Raft leadership, and PD leadership with it, on the member that operators prefer.
  *
- * <p>In the original the preferred member, a follower, asks for the leadership. Here the Raft
- * leader gives it: it can stop serving first, which the fence requires (ADR 0002). It gives only to
- * a started voter that answers and whose priority is strictly higher, and leaves a member alone for
- * a while after a transfer to it failed.
+ * <p>In PD the preferred member, a follower, asks for the leadership. Here the Raft leader gives
+ * it: it can stop serving first, which the fence requires (ADR 0002). It gives only to a started
+ * voter that answers and whose priority is strictly higher, and leaves a member alone for a while
+ * after a transfer to it failed.
  *
  * <p>Thread: owner.
  */
@@ -139,7 +138,7 @@ public final class LeaderPriorities {
         try {
             return Integer.parseInt(pair.value().toUtf8());
         } catch (NumberFormatException notDecimal) {
-            return 0; // Seed 64: an unreadable priority never stops the loop.
+            return 0; // An unreadable priority never stops the loop.
         }
     }
 

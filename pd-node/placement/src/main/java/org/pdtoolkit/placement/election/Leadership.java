@@ -13,8 +13,7 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * The common tool of the elections by leased key (wire/pd-grpc.md §20): campaign for a key, keep
- * its lease, give it up.
+ * The common tool of the elections by leased key: campaign for a key, keep its lease, give it up.
  *
  * <p>Thread: owner.
  */

@@ -39,7 +39,7 @@ public final class Term {
         this.revision = revision;
         this.leaseDeadlineNanos = leaseDeadlineNanos;
         this.written = Map.copyOf(written);
-        // The value is the original's guard. It is the same in every term of this member, so alone
+        // The value is PD's guard. It is the same in every term of this member, so alone
         // it would let a delayed write of an earlier term through; the create revision does not.
         this.guard =
                 List.of(

@@ -4,7 +4,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 
 /**
- * Every key that the placement layer writes, in the original's layout (wire/pd-grpc.md §22).
+ * Every key that the placement layer writes, in PD's layout.
  *
  * <p>Thread: safe, immutable.
  */

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
  * <p>Rates. Up to 5 s off, and whenever it is ahead, this clock runs up to a tenth faster or slower
  * than the monotonic clock until it agrees. More than 5 s behind the wall clock it gains only a
  * thousandth: nobody can tell a wrong step from a late correction, a step of a year must not become
- * timestamps, and being late harms nothing (reliability.md R11).
+ * timestamps, and being late harms nothing.
  *
  * <p>Thread: owner.
  */

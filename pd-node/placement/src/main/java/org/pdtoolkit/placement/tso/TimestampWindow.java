@@ -28,7 +28,7 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 
 /**
- * Keeps the saved timestamp window ahead of the timestamps (design D7).
+ * Keeps the saved timestamp window ahead of the timestamps.
  *
  * <p>The stored value is the end of the window in unix nanoseconds. A term starts at or after the
  * stored end and saves a later one before its first timestamp; the physical part stays more than
@@ -41,7 +41,7 @@ import org.pdtoolkit.placement.election.Term;
 public final class TimestampWindow implements Duty {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** updateTimestampGuard of the original. */
+    /** updateTimestampGuard of PD. */
     private static final long GUARD_MILLIS = 1;
 
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;

@@ -61,7 +61,7 @@ final class EvictSlowTrend implements Scheduler {
     @Override
     public List<Operator> round(Trail trail) {
         if (evicted == 0) {
-            look();
+            poll();
         } else if (recovered(cluster.stores().get(evicted))) {
             evicted = 0;
         }
@@ -71,7 +71,7 @@ final class EvictSlowTrend implements Scheduler {
                 : eviction.round(Map.of(evicted, Ranges.ALL), EvictLeader.BATCH, trail);
     }
 
-    private void look() {
+    private void poll() {
         if (suspect == 0) {
             suspect = slowest();
             seenAt = suspect == 0 ? seenAt : cluster.now();

@@ -22,7 +22,7 @@ final class CommandLineReader {
      * @param help whether help was asked for
      * @param version whether the version was asked for
      * @param settings texts of rows
-     * @param foreign text by spelling of an original's flag that has no row
+     * @param foreign text by spelling of PD or etcd's flag that has no row
      * @param problems what cannot be understood
      */
     record Flags(
@@ -83,8 +83,8 @@ final class CommandLineReader {
                 }
             }
         }
-        for (String flag : OriginalKeys.etcdFlags()) {
-            boolean isSwitch = OriginalKeys.isEtcdSwitch(flag);
+        for (String flag : ForeignKeys.etcdFlags()) {
+            boolean isSwitch = ForeignKeys.isEtcdSwitch(flag);
             spec.addOption(option(List.of("--" + flag), isSwitch).build());
             String experimental = EXPERIMENTAL + flag;
             spec.addOption(option(List.of("--" + experimental), isSwitch).build());
@@ -131,7 +131,7 @@ final class CommandLineReader {
         return spelling.equals("help")
                 || spelling.equals("version")
                 || ConfigSchema.byFlag(spelling).isPresent()
-                || OriginalKeys.ofEtcdFlag(spelling).isPresent();
+                || ForeignKeys.ofEtcdFlag(spelling).isPresent();
     }
 
     private static List<String> unknown(List<String> words) {

@@ -17,7 +17,7 @@ import org.pdtoolkit.server.config.ConfigKey.Group;
  * <p>The rows feed the parser of all sources, the checks, {@code --help}, {@code pd-node.conf(5)},
  * {@code pd-node(8)} and the example file. Names and defaults are pd-server's where it has the key,
  * else etcd's; etcd's spellings are aliases. Rules across keys are in {@link ConfigRules}; keys of
- * the originals that are accepted without effect are in {@link OriginalKeys}.
+ * PD and etcd that are accepted without effect are in {@link ForeignKeys}.
  */
 public final class ConfigSchema {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import org.apache.commons.configuration2.BaseConfiguration;
 import org.apache.commons.configuration2.CompositeConfiguration;
 import org.pdtoolkit.server.config.CommandLineReader.Flags;
-import org.pdtoolkit.server.config.OriginalKeys.Effect;
+import org.pdtoolkit.server.config.ForeignKeys.Effect;
 
 /**
  * The texts of all rows from flags, environment and file, the first source that has a key winning.
  *
- * <p>Keys of the originals that have no row are sorted out here: accepted with a warning or refused
- * ({@link OriginalKeys}). Any other unknown flag is a problem; an unknown key of a file or variable
+ * <p>Keys of PD and etcd that have no row are sorted out here: accepted with a warning or refused
+ * ({@link ForeignKeys}). Any other unknown flag is a problem; an unknown key of a file or variable
  * of the environment is worth a warning, as in PD.
  */
 final class ConfigSources {
@@ -94,9 +94,9 @@ final class ConfigSources {
                 .anyMatch(row -> text(row).orElse("").contains("https://"));
     }
 
-    /** A setting of the originals that makes them stricter, and is not supported yet. */
+    /** A setting of PD and etcd that makes them stricter, and is not supported yet. */
     private void stricter(String key, String shown, String text) {
-        if (!speaksTls() && OriginalKeys.needsTls(key)) {
+        if (!speaksTls() && ForeignKeys.needsTls(key)) {
             warnings.add(shown + " has no effect without TLS: no URL to listen on is https");
         } else {
             unsupported.add(shown + " \"" + text + "\"");
@@ -107,9 +107,9 @@ final class ConfigSources {
         Set<String> ignored = new LinkedHashSet<>();
         foreign.forEach(
                 (flag, text) -> {
-                    if (OriginalKeys.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
+                    if (ForeignKeys.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
                         ignored.add("--" + flag);
-                    } else if (!OriginalKeys.isOff(flag, text)) {
+                    } else if (!ForeignKeys.isOff(flag, text)) {
                         stricter(flag, "--" + flag, text);
                     }
                 });
@@ -169,7 +169,7 @@ final class ConfigSources {
             }
         }
         addLayer(source);
-        for (String flag : OriginalKeys.etcdFlags()) {
+        for (String flag : ForeignKeys.etcdFlags()) {
             for (String spelling : List.of(flag, CommandLineReader.EXPERIMENTAL + flag)) {
                 // To etcd an empty variable is none.
                 Optional.ofNullable(environment.get(etcdVariable(spelling)))
@@ -198,7 +198,7 @@ final class ConfigSources {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
         }
-        for (String[] keys : OriginalKeys.PD_OUTDATED) {
+        for (String[] keys : ForeignKeys.PD_OUTDATED) {
             if (content.containsKey(keys[1]) && content.remove(keys[0]) != null) {
                 warnings.add(keys[0] + " in " + name + " is outdated, " + keys[1] + " counts");
             }
@@ -235,7 +235,7 @@ final class ConfigSources {
             Optional<ConfigKey<?>> row = ConfigSchema.byFlag(flag);
             if (row.isPresent()) {
                 source.add(row.get(), content.remove(key), key + " in " + file);
-            } else if (OriginalKeys.ofEtcdFlag(flag).isPresent()) {
+            } else if (ForeignKeys.ofEtcdFlag(flag).isPresent()) {
                 String text = content.remove(key);
                 if (!text.isEmpty()) {
                     foreign.putIfAbsent(flag, text);
@@ -248,7 +248,7 @@ final class ConfigSources {
         Map<String, List<String>> ignored = new TreeMap<>();
         content.forEach(
                 (key, text) -> {
-                    Optional<Effect> effect = OriginalKeys.ofFileKey(key);
+                    Optional<Effect> effect = ForeignKeys.ofFileKey(key);
                     if (effect.isEmpty()) {
                         warnings.add(
                                 "unknown key "
@@ -261,7 +261,7 @@ final class ConfigSources {
                         String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
                         ignored.computeIfAbsent(table, t -> new ArrayList<>())
                                 .add(key.substring(dot + 1));
-                    } else if (!OriginalKeys.isOff(key, text)) {
+                    } else if (!ForeignKeys.isOff(key, text)) {
                         stricter(key, key + " in " + file, text);
                     }
                 });
@@ -276,7 +276,7 @@ final class ConfigSources {
     private static Set<String> knownFileKeys() {
         Set<String> known = new LinkedHashSet<>();
         ConfigSchema.rows().forEach(row -> known.addAll(row.fileKeys()));
-        OriginalKeys.pdTables()
+        ForeignKeys.pdTables()
                 .forEach(
                         (table, keys) ->
                                 keys.stream()

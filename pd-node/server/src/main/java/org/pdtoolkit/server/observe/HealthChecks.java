@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 /**
  * Looks at whether this member does its work.
  *
- * <p>Thread: any; never blocks. No stage fails. Source: etcd page, section 17.
+ * <p>Thread: any; never blocks. No stage fails. Source: etcd's {@code etcdhttp/health.go}.
  */
 public final class HealthChecks {
     private static final long READ_SECONDS_MAX = 7;

@@ -62,7 +62,7 @@ public final class MetricRegistry {
         return add(name, Type.GAUGE, help, (as, out) -> readings.get().scrape(as, out));
     }
 
-    /** Adds a figure that only grows; its name ends in {@code _total} unless the original's. */
+    /** Adds a figure that only grows; its name ends in {@code _total} unless PD or etcd's. */
     public MetricRegistry counter(String name, String help, DoubleSupplier value) {
         return counter(name, help, Map.of(), value);
     }

@@ -6,7 +6,7 @@ import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.PdLeadership;
 
-/** Figures of consensus and leadership, under the originals' names where they exist. */
+/** Figures of consensus and leadership, under PD's and etcd's names where they exist. */
 public final class NodeMetrics {
     private static final String RAFT_STATE = "pd_server_etcd_state";
     private static final String RAFT_STATE_HELP = "Term and log of this member.";

@@ -5,6 +5,6 @@
  * node writes through Log4j's API and does not know it.
  *
  * <p>Metrics: start reading at {@link org.pdtoolkit.server.observe.MetricRegistry}. Names that
- * dashboards of the originals use stay; ours are {@code pd_<subsystem>_<noun>_<unit>}.
+ * dashboards of PD and etcd use stay; ours are {@code pd_<subsystem>_<noun>_<unit>}.
  */
 package org.pdtoolkit.server.observe;

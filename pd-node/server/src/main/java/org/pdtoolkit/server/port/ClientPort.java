@@ -26,7 +26,7 @@ import org.pdtoolkit.server.tls.TlsFileException;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /**
- * The open client port: gRPC and HTTP/1.1 on the same addresses (design D2).
+ * The open client port: gRPC and HTTP/1.1 on the same addresses (ADR 0001).
  *
  * <p>gRPC services run on the network loops (direct executor), since a hop to another thread
  * doubles the price of a timestamp. Hence the one rule for every service and {@link HttpHandler}:

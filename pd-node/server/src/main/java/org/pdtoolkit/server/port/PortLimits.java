@@ -31,7 +31,7 @@ public record PortLimits(
         int ioThreads) {
     private static final int MIB = 1 << 20;
 
-    /** The bounds of the reliability goals and, for messages, of the original. */
+    /** The bounds of the reliability goals and, for messages, of PD. */
     public static PortLimits defaults() {
         return new PortLimits(
                 10_000,
@@ -44,7 +44,7 @@ public record PortLimits(
                 1_000,
                 Duration.ofSeconds(2),
                 // Half the cores: a loop that serves several connections wakes up less often. With
-                // four clients on two cores one loop took 0.58 of the CPU of the original, two
+                // four clients on two cores one loop took 0.58 of the CPU of PD, two
                 // 0.78.
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }

@@ -3,7 +3,7 @@ package org.pdtoolkit.server.proxy;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** The proxy's own answers. Source: etcd page, section 21. */
+/** The proxy's own answers. */
 final class ProxyReplies {
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -21,7 +21,7 @@ final class ProxyReplies {
         return message(ErrorCatalogue.PROXY_NO_ANSWER, tried);
     }
 
-    /** A request that is a write, on a read-only proxy: nothing but the status, as the original. */
+    /** A request that is a write, on a read-only proxy: nothing but the status, as etcd. */
     static HttpReply readOnly() {
         return HttpReply.empty(ErrorCatalogue.PROXY_READ_ONLY.httpStatus());
     }

@@ -41,7 +41,7 @@ public record ProxySettings(
      */
     public record Times(
             Duration failureWait, Duration refresh, Duration dial, Duration write, Duration read) {
-        /** The original's defaults. */
+        /** etcd's defaults. */
         public static Times defaults() {
             return new Times(
                     Duration.ofSeconds(5),

@@ -5,7 +5,5 @@
  * holds the peer URLs it asks for the members after a restart, and nothing else. HTTP/1.1 requests
  * and gRPC calls go onward without being understood, but for one thing: a read-only proxy decides
  * by {@link org.pdtoolkit.server.proxy.RpcTable} which of them change something.
- *
- * <p>Source: etcd page, section 21.
  */
 package org.pdtoolkit.server.proxy;

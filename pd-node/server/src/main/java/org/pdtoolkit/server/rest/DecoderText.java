@@ -6,14 +6,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says what is wrong with a JSON text in the words of the original's decoder.
+ * Says what is wrong with a JSON text in the words of PD's decoder.
  *
  * @param offset bytes up to and with the offending one
  */
 public record DecoderText(String text, long offset) {
     private static final Pattern TOKEN = Pattern.compile("Unrecognized token '(.*?)'");
 
-    /** What our parser expected, and how the original's says it. */
+    /** What our parser expected, and how PD's says it. */
     private static final Map<String, String> EXPECTED =
             Map.of(
                     "to start field name", "looking for beginning of object key string",
@@ -28,7 +28,7 @@ public record DecoderText(String text, long offset) {
         long offset = failure.getLocation().getByteOffset() + 1;
         Matcher token = TOKEN.matcher(reason);
         if (token.find()) {
-            // The parser stands behind the token, the original before it.
+            // The parser stands behind the token, PD before it.
             offset -= token.group(1).length();
         }
         offset = Math.min(Math.max(offset, 1), body.length);

@@ -17,8 +17,8 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Writes JSON byte for byte as the original's encoder does: an indent of two blanks, a newline at
- * the end, {@code <}, {@code >} and {@code &} escaped, hex digits in lower case.
+ * Writes JSON byte for byte as PD's encoder does: an indent of two blanks, a newline at the end,
+ * {@code <}, {@code >} and {@code &} escaped, hex digits in lower case.
  */
 public final class GoJson {
     private static final JsonFactory FACTORY =

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Names in paths that clients encode twice, because the original decodes them twice. */
+/** Names in paths that clients encode twice, because PD decodes them twice. */
 public final class PathText {
     private PathText() {}
 

@@ -8,7 +8,7 @@ import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 
-/** The forms in which the original answers. */
+/** The forms in which PD answers. */
 public final class Replies {
     public static final String JSON = "application/json; charset=UTF-8";
     public static final String JSON_V2 = "application/json; charset=utf-8";
@@ -90,7 +90,7 @@ public final class Replies {
                 : notFound();
     }
 
-    /** A failed future of the layers below; the original answers 500 with the text. */
+    /** A failed future of the layers below; PD answers 500 with the text. */
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof Refusal refused) {

@@ -13,9 +13,9 @@ import org.pdtoolkit.server.port.HttpReply;
 /**
  * Finds the page of a request: an exact path, or one with placeholders for whole segments.
  *
- * <p>As in the original a trailing slash makes another path, an unknown path is 404, and a known
- * one with another method (HEAD included) is 405 with nothing else, but 404 in the second API.
- * Which pages there are, say the {@link Pages}.
+ * <p>As in PD a trailing slash makes another path, an unknown path is 404, and a known one with
+ * another method (HEAD included) is 405 with nothing else, but 404 in the second API. Which pages
+ * there are, say the {@link Pages}.
  */
 public final class Router {
     /** Method of a route that takes every method. */

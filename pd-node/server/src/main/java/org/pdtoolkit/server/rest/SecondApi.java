@@ -67,7 +67,7 @@ public final class SecondApi {
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof Refusal refused) {
-            // The original calls a body that it cannot read plain text, though it answers in JSON.
+            // PD calls a body that it cannot read plain text, though it answers in JSON.
             return HttpReply.of(
                     refused.row().httpStatus(),
                     refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
@@ -83,7 +83,7 @@ public final class SecondApi {
     /**
      * The object that a request brings.
      *
-     * @param type how the original names what it should be, for the text of a refusal
+     * @param type how PD names what it should be, for the text of a refusal
      * @return empty for {@code null}
      * @throws Refusal it brings something else
      */
@@ -122,7 +122,7 @@ public final class SecondApi {
         return unread("json: cannot unmarshal %s into %s".formatted(kind(value), target));
     }
 
-    /** The original names the cause as its message, and then once more as the cause. */
+    /** PD names the cause as its message, and then once more as the cause. */
     public static Refusal unread(String cause) {
         return new Refusal(DataErrors.BODY_NOT_READ, cause + ": " + cause);
     }

@@ -20,7 +20,7 @@ import org.pdtoolkit.server.config.NodeConfig;
 
 /**
  * Joins a cluster that has been told of this member: asks the peer ports of the others for the list
- * of members and finds itself there. Source: etcd page, section 19 (join).
+ * of members and finds itself there. Source: etcd's {@code server/etcdserver/bootstrap.go}.
  */
 final class ExistingCluster {
     private static final Logger LOG = LogManager.getLogger(ExistingCluster.class);

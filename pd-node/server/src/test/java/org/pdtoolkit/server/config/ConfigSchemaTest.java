@@ -68,14 +68,14 @@ class ConfigSchemaTest {
             flags.addAll(row.aliases());
             fileKeys.addAll(row.fileKeys());
         }
-        flags.addAll(OriginalKeys.etcdFlags());
+        flags.addAll(ForeignKeys.etcdFlags());
 
         assertEquals(flags.size(), new HashSet<>(flags).size(), flags.toString());
         assertEquals(fileKeys.size(), new HashSet<>(fileKeys).size(), fileKeys.toString());
         for (String key : fileKeys) {
             // Tables of which only some keys count.
             boolean partly = key.startsWith("metric") || key.startsWith("labels.");
-            assertTrue(OriginalKeys.ofFileKey(key).isEmpty() || partly, key);
+            assertTrue(ForeignKeys.ofFileKey(key).isEmpty() || partly, key);
         }
     }
 

@@ -49,11 +49,11 @@ final class ManPages {
         page.item("\\fB\\-h\\fR, \\fB\\-\\-help", "Print the flags and exit.");
         page.line(".SS Accepted for etcd's command lines");
         page.text("Without effect, with a warning:");
-        page.text(flags(OriginalKeys.Effect.IGNORED));
+        page.text(flags(ForeignKeys.Effect.IGNORED));
         page.text(
                 "Refused as not supported yet unless empty, off or etcd's default, because etcd"
                         + " would be stricter with them:");
-        page.text(flags(OriginalKeys.Effect.REFUSED));
+        page.text(flags(ForeignKeys.Effect.REFUSED));
         page.text("Each may begin with \\fB\\-\\-experimental\\-\\fR as in etcd 3.5.");
         page.commandRest();
         return page.page.toString();
@@ -157,7 +157,7 @@ final class ManPages {
         }
         page.section("PD-SERVER'S OTHER KEYS");
         page.text("Accepted without effect, with a warning:");
-        OriginalKeys.pdTables()
+        ForeignKeys.pdTables()
                 .forEach(
                         (table, keys) -> {
                             page.item(
@@ -244,9 +244,9 @@ final class ManPages {
         return row.shownDefault().isEmpty() ? "" : " Default: " + row.shownDefault() + ".";
     }
 
-    private static String flags(OriginalKeys.Effect effect) {
-        return OriginalKeys.etcdFlags().stream()
-                .filter(flag -> OriginalKeys.ofEtcdFlag(flag).orElseThrow() == effect)
+    private static String flags(ForeignKeys.Effect effect) {
+        return ForeignKeys.etcdFlags().stream()
+                .filter(flag -> ForeignKeys.ofEtcdFlag(flag).orElseThrow() == effect)
                 .map(flag -> escape("--" + flag))
                 .collect(Collectors.joining(", "));
     }

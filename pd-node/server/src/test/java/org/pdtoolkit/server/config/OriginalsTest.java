@@ -243,7 +243,7 @@ class OriginalsTest {
 
     @Test
     void everyFlagOfEtcdIsTakenInBothSpellings() {
-        for (String flag : OriginalKeys.etcdFlags()) {
+        for (String flag : ForeignKeys.etcdFlags()) {
             for (String spelling : List.of("--" + flag, "--experimental-" + flag)) {
                 LoadResult result =
                         ConfigLoader.load(

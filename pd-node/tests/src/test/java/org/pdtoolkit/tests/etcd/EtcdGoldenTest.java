@@ -28,7 +28,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 
 /**
- * Recorded sessions of the original's etcdctl, replayed against clusters of ours.
+ * Recorded sessions of etcd's etcdctl, replayed against clusters of ours.
  *
  * <p>Needs python3 and etcdctl on the PATH and the folder of sessions (system property {@code
  * etcd.golden}, else where the project's shared pages are); skips otherwise, and says what is
@@ -36,7 +36,7 @@ import org.pdtoolkit.tests.process.Ports;
  *
  * <p>An etcdctl older than those the sessions are made for prints some answers in another form. For
  * such a one a resource, {@code etcdctl-3.4.txt} for 3.4, lists the cases that fail with it against
- * the original; all others have to pass.
+ * etcd; all others have to pass.
  */
 class EtcdGoldenTest {
     private static final Path SESSIONS =

@@ -9,9 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Command lines of pd-ctl that were recorded with the original, given to pdctl: the same words have
- * the same effect, output and exit code. What differs on purpose stands in {@code
- * docs/ctl-deviations.txt}.
+ * Command lines of pd-ctl that were recorded with PD, given to pdctl: the same words have the same
+ * effect, output and exit code. What differs on purpose stands in {@code docs/ctl-deviations.txt}.
  */
 class CtlGoldenTest {
     /** What Maven packages before this module's tests begin. */

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests that were recorded with the original. What is answered otherwise on purpose stands in
- * {@code docs/http-deviations.txt}.
+ * Requests that were recorded with PD. What is answered otherwise on purpose stands in {@code
+ * docs/http-deviations.txt}.
  *
  * <p>Only sessions that change nothing run here, since they share one node; the program in the
  * folder runs the others too.

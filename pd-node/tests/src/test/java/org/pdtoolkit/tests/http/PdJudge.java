@@ -15,8 +15,8 @@ import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 
 /**
- * The program that replays what was recorded with the original, against nodes of ours with the same
- * stores and regions.
+ * The program that replays what was recorded with PD, against nodes of ours with the same stores
+ * and regions.
  *
  * <p>Needs python3 with grpcio and the folder of sessions (system property {@code pd.golden}, else
  * where the project's shared pages are); the tests skip otherwise, and say what is missing.
@@ -44,7 +44,7 @@ final class PdJudge {
     }
 
     static void skip(String reason) {
-        System.out.println("What was recorded with the original is skipped: " + reason);
+        System.out.println("What was recorded with PD is skipped: " + reason);
         abort(reason);
     }
 

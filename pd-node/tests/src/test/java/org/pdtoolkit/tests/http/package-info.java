@@ -1,2 +1,2 @@
-/** PD's HTTP pages, asked as the original was. */
+/** PD's HTTP pages, asked as PD was. */
 package org.pdtoolkit.tests.http;

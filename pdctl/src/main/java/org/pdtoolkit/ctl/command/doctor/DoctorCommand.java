@@ -26,7 +26,7 @@ public final class DoctorCommand {
     }
 
     private static void run(Invocation call) {
-        PdClient client = call.impatientClient();
+        PdClient client = call.failFastClient();
         Members members = Members.parse(client.getLocal("get the members", Members.PATH).body());
         Checkup checkup = new Checkup();
         new MemberChecks(call.settings().connection(), members, checkup).run();

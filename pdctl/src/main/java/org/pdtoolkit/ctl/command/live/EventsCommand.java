@@ -50,7 +50,7 @@ public final class EventsCommand {
             ended.next(call.client());
         }
         // That nobody leads is news here, nothing to wait for.
-        PdClient client = call.impatientClient();
+        PdClient client = call.failFastClient();
         boolean answers = true;
         while (true) {
             client.pause(PAUSE_MILLIS);

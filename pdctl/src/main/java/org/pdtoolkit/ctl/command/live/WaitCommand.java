@@ -114,7 +114,7 @@ public final class WaitCommand {
         String limit = call.option(LIMIT);
         Duration longest = limit == null ? USUAL_LIMIT : Durations.parse(LIMIT, limit);
         long start = System.nanoTime();
-        PdClient client = call.impatientClient();
+        PdClient client = call.failFastClient();
         String told = "";
         while (true) {
             String missing = look(client, condition);

@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
  * One path of the JSON gateway and the call it stands for. Every path takes POST, and the body is
  * the whole request.
  *
- * <p>Source: etcd page, table of the gateway.
+ * <p>Source: etcd's {@code api/etcdserverpb/rpc.proto}.
  */
 public record GatewayRoute(
         String path, MethodDescriptor<? extends Message, ? extends Message> method) {

@@ -2,7 +2,7 @@ package org.pdtoolkit.server.etcd.gateway;
 
 import io.grpc.Status;
 
-/** What a gRPC code is over HTTP. Source: etcd page, section 17. */
+/** What a gRPC code is over HTTP. */
 public final class HttpStatus {
     private HttpStatus() {}
 

@@ -54,8 +54,8 @@ public final class JsonMessages {
     }
 
     /**
-     * The first JSON value of a body as the request of a call. What follows is ignored, as in the
-     * original; an empty body is the empty message.
+     * The first JSON value of a body as the request of a call. What follows is ignored, as in etcd;
+     * an empty body is the empty message.
      */
     public static <T extends Message> T first(MethodDescriptor<T, ?> method, byte[] body)
             throws BadBodyException {

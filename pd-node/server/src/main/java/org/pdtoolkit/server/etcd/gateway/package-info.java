@@ -4,7 +4,5 @@
  * <p>Start with {@link org.pdtoolkit.server.etcd.gateway.JsonGateway}. Nothing of a service is
  * implemented here: a request is translated by the rules of proto3's JSON form and goes through the
  * same services and rules as a gRPC call, over a channel inside the process.
- *
- * <p>Source: etcd page, section 17.
  */
 package org.pdtoolkit.server.etcd.gateway;

@@ -48,7 +48,7 @@ final class AlarmCalls {
                     request.getAlarm() == AlarmType.NONE
                             ? CompletableFuture.completedFuture(List.of())
                             : alarms.deactivate(request.getMemberID(), type(request.getAlarm()));
-            // The original stops here for good.
+            // etcd stops here for good.
             case UNRECOGNIZED -> throw unknown();
         };
     }

@@ -57,7 +57,7 @@ import org.pdtoolkit.wire.etcdserverpb.ResponseHeader;
  * {@code etcdserverpb.Auth}: users, roles, permissions, logins. Changes are judged when they are
  * applied; what is only shown is judged here, behind a barrier.
  *
- * <p>Source: etcd page, section 12.
+ * <p>Source: etcd's {@code v3rpc/auth.go}.
  */
 final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     private final EtcdAccess access;

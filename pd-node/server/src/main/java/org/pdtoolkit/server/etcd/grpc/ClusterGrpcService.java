@@ -16,7 +16,10 @@ import org.pdtoolkit.wire.etcdserverpb.MemberRemoveResponse;
 import org.pdtoolkit.wire.etcdserverpb.MemberUpdateRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberUpdateResponse;
 
-/** {@code etcdserverpb.Cluster}: the members and their changes. Source: etcd page, section 9. */
+/**
+ * {@code etcdserverpb.Cluster}: the members and their changes. Source: etcd's {@code
+ * v3rpc/member.go}.
+ */
 final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     private final MemberChanges members;
     private final Headers headers;

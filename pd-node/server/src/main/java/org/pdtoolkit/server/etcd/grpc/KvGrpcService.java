@@ -29,7 +29,7 @@ import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 /**
  * {@code etcdserverpb.KV}: ranges, puts, deletions, transactions, compaction.
  *
- * <p>Source: etcd page, sections 4 to 6.
+ * <p>Source: etcd's {@code v3rpc/key.go}.
  */
 final class KvGrpcService extends KVGrpc.KVImplBase {
     /**

@@ -26,7 +26,7 @@ import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveResponse;
  * {@code etcdserverpb.Lease}. Clocks run at the leader only: renewals and looks at the time left
  * are passed on to it, with the caller's token.
  *
- * <p>Source: etcd page, section 8.
+ * <p>Source: etcd's {@code v3rpc/lease.go}.
  */
 final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     /** The leader has its own patience; this bounds one that does not answer at all. */

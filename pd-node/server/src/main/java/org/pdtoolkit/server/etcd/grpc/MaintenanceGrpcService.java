@@ -30,7 +30,10 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
-/** {@code etcdserverpb.Maintenance}: the state of this member. Source: etcd page, section 10. */
+/**
+ * {@code etcdserverpb.Maintenance}: the state of this member. Source: etcd's {@code
+ * v3rpc/maintenance.go}.
+ */
 final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
     /** {@code major.minor}, or a whole version. */
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}\\.\\d{1,9}(\\.\\d{1,9}.*)?");

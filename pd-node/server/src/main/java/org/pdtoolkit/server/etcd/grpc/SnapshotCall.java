@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 
 /**
  * One snapshot on its way to a client: blobs of 32 KiB, the last shorter, then the SHA-256 of all
- * of them. Source: etcd page, section 11.
+ * of them. Source: etcd's {@code v3rpc/maintenance.go}.
  *
  * <p>Thread: one that may wait for the client; the handlers of the call wake it.
  */

@@ -29,7 +29,7 @@ import org.pdtoolkit.wire.Version;
  *
  * <p>Thread: any; never blocks. {@link #close} stops the background thread.
  *
- * <p>Source: etcd page, section 17; the bodies are the original's.
+ * <p>Source: etcd's {@code etcdhttp}; the bodies are etcd's.
  */
 public final class EtcdPages implements Pages, AutoCloseable {
     private static final int SCRAPES_MAX = 8;

@@ -5,7 +5,7 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 
-/** The checks of a bootstrap request, in the original's order. */
+/** The checks of a bootstrap request, in PD's order. */
 final class BootstrapCheck {
     private BootstrapCheck() {}
 

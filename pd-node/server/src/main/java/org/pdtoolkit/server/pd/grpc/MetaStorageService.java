@@ -227,7 +227,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         return response.build();
     }
 
-    /** How many were deleted, is not said: the original never does. */
+    /** How many were deleted, is not said: PD never does. */
     private DeleteResponse response(OpResult.Delete deleted) {
         DeleteResponse.Builder response =
                 DeleteResponse.newBuilder().setHeader(header(deleted.revision()));
@@ -242,7 +242,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                 .build();
     }
 
-    /** The original passes nothing but these two on. */
+    /** PD passes nothing but these two on. */
     private static KeyValue pair(org.pdtoolkit.kv.KeyValue pair) {
         return KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(pair.key().asByteBuffer()))

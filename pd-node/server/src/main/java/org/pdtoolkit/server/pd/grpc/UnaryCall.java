@@ -128,7 +128,7 @@ final class UnaryCall<Q extends Message, A extends Message>
                 type == ErrorType.OK ? ErrorType.UNKNOWN : type, ErrorRows.text(refused));
     }
 
-    /** An unexpected failure, in the form in which the original lets them through. */
+    /** An unexpected failure, in the form in which PD lets them through. */
     static Status internal(Throwable cause) {
         LOG.error("call failed", cause);
         return Status.UNKNOWN.withDescription(String.valueOf(cause.getMessage()));

@@ -20,7 +20,7 @@ import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
 
-/** The cluster as a whole, and this node. Source: behaviour page, section 2. */
+/** The cluster as a whole, and this node. */
 public final class ClusterPages implements Pages {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final String NEVER = "0001-01-01T00:00:00Z";

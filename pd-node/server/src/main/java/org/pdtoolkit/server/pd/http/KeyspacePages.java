@@ -125,7 +125,7 @@ public final class KeyspacePages implements Pages {
     }
 
     /**
-     * @param parser of the original, which its refusal names
+     * @param parser of PD, which its refusal names
      */
     private static long number(HttpCall call, String name, String parser) {
         List<String> values = Query.values(call, name);

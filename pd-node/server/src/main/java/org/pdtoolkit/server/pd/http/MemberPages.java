@@ -27,7 +27,7 @@ import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Members, the leader, and the health of all. Source: behaviour page, section 2. */
+/** Members, the leader, and the health of all. */
 public final class MemberPages implements Pages {
     private static final MemberDetails NO_DETAILS = new MemberDetails(0, "", "", "");
 
@@ -192,7 +192,7 @@ public final class MemberPages implements Pages {
                 Replies.refusal(ErrorCatalogue.BAD_MEMBER_ID, text, why));
     }
 
-    /** First the priority, as in the original: a leader that removes itself can do no more. */
+    /** First the priority, as in PD: a leader that removes itself can do no more. */
     private CompletionStage<HttpReply> remove(long id, String shown) {
         return leadership
                 .deleteLeaderPriority(id)

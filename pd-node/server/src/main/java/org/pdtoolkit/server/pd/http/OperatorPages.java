@@ -58,7 +58,7 @@ public final class OperatorPages implements Pages {
                             found.forEach(
                                     operator ->
                                             shown.add(objects ? json(operator) : text(operator)));
-                            // With kinds the original begins with no list at all.
+                            // With kinds PD begins with no list at all.
                             return found.isEmpty() && !kinds.isEmpty() && !objects ? null : shown;
                         })
                 .thenApply(shown -> Replies.tree(200, shown));

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
  * Reads {@code {"leader-priority": number}}. A fraction is cut off, other keys are ignored, as in
- * the original.
+ * PD.
  */
 final class PriorityBody {
     private static final int DEPTH_MAX = 64;

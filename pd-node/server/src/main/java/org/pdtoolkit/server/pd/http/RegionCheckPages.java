@@ -58,7 +58,7 @@ public final class RegionCheckPages implements Pages {
                                                         readers.executor())));
     }
 
-    /** Both keys have to be there; else the original has no such page. */
+    /** Both keys have to be there; else PD has no such page. */
     private CompletionStage<HttpReply> replicated(HttpCall call, List<String> variables) {
         if (!Query.has(call, "startKey") || !Query.has(call, "endKey")) {
             return CompletableFuture.completedFuture(Replies.notFound());

@@ -132,7 +132,7 @@ public final class RegionPages implements Pages {
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
         long id = GoNumbers.id(variables.get(0));
         if (id == 0) {
-            // The original answers with an error object that renders empty.
+            // PD answers with an error object that renders empty.
             return done(Replies.tree(400, Map.of()));
         }
         return done(one(found(cluster.regions().get(id), Long.toUnsignedString(id))));
@@ -140,7 +140,7 @@ public final class RegionPages implements Pages {
 
     private CompletionStage<HttpReply> byKey(HttpCall call, List<String> variables) {
         Bytes key = key(call, RawQuery.bytes(last(call.rawPath())));
-        // The text has a slip in the original: a place for the key that nothing is put into.
+        // The text has a slip in PD: a place for the key that nothing is put into.
         return done(one(found(cluster.regions().at(key), "%v")));
     }
 

@@ -87,7 +87,7 @@ public final class SchedulerPages implements Pages {
         return list;
     }
 
-    /** Whole seconds, as the original keeps them. */
+    /** Whole seconds, as PD keeps them. */
     private String time(long monotonic) {
         return ClusterPages.time(times.unix(monotonic) / 1_000 * NANOS_PER_SECOND);
     }

@@ -107,7 +107,7 @@ public final class Keyspaces {
         CompletableFuture<Boolean> split = new CompletableFuture<>();
         long id = keyspace.getId();
         Wait wait = new Wait(id, rules, System.nanoTime(), split);
-        wait.look();
+        wait.poll();
         return split.thenCompose(
                 done ->
                         done
@@ -135,14 +135,14 @@ public final class Keyspaces {
             this.split = split;
         }
 
-        void look() {
+        void poll() {
             if (KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()))) {
                 split.complete(true);
             } else if (System.nanoTime() - sinceNanos
                     > TimeUnit.MILLISECONDS.toNanos(rules.timeoutMillis())) {
                 split.complete(false);
             } else {
-                timer.schedule(this::look, rules.intervalMillis(), TimeUnit.MILLISECONDS);
+                timer.schedule(this::poll, rules.intervalMillis(), TimeUnit.MILLISECONDS);
             }
         }
     }

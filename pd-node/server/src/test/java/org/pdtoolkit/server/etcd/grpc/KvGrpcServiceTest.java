@@ -422,7 +422,7 @@ class KvGrpcServiceTest {
         assertTrue(answer.body().contains(says), answer.body());
     }
 
-    /** Measured with the original: the key takes three bytes. */
+    /** Measured with etcd: the key takes three bytes. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

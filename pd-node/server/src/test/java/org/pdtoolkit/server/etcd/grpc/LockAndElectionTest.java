@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.v3lockpb.LockRequest;
 import org.pdtoolkit.wire.v3lockpb.LockResponse;
 import org.pdtoolkit.wire.v3lockpb.UnlockRequest;
 
-/** etcd page, section 18. */
+/** The Lock and Election services. */
 @Timeout(60)
 class LockAndElectionTest {
     @TempDir static Path directory;

@@ -51,7 +51,7 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
-/** etcd.md sections 10 and 11. */
+/** Status, hashes, alarms and snapshots. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 class MaintenanceGrpcServiceTest {
     private static final int BLOB_BYTES = 32 << 10;

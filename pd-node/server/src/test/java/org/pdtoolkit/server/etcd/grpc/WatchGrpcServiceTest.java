@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest.FilterType;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
-/** etcd page, section 7. */
+/** Watches over gRPC. */
 class WatchGrpcServiceTest {
     @TempDir static Path directory;
     private static EtcdNode node;

@@ -22,7 +22,7 @@ import org.pdtoolkit.server.support.MemoryKv;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
-/** Keys and values here are read by TiDB, by clients, and by an original PD that takes over. */
+/** Keys and values here are read by TiDB, by clients, and by PD that takes over. */
 class SafePointsTest {
     private static final long SHARED = GcScope.NO_KEYSPACE;
 

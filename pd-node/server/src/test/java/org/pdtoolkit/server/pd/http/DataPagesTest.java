@@ -184,7 +184,7 @@ class DataPagesTest {
                 fixed + "region bound type\"");
     }
 
-    /** The original names the cause twice, and says that its JSON is plain text. */
+    /** PD names the cause twice, and says that its JSON is plain text. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

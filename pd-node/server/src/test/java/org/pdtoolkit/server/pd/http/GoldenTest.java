@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.server.support.RawHttp;
 
 /**
- * Replays what was recorded of the original against the pages served so far and compares status,
- * content type, the other recorded fields and the body byte for byte.
+ * Replays what was recorded of PD against the pages served so far and compares status, content
+ * type, the other recorded fields and the body byte for byte.
  */
 class GoldenTest {
     private ScriptedCluster cluster;

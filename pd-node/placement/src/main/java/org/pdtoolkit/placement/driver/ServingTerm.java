@@ -13,13 +13,13 @@ import org.pdtoolkit.placement.tso.local.GlobalAllocator;
  *
  * <p>Thread: any.
  */
-record Office(Term term, TimestampOracle oracle, GlobalAllocator global, Fence fence) {
+record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fence fence) {
 
     boolean serving() {
         return fence.holds(term);
     }
 
-    /** Allocates and only then makes sure that this term could still give it out (design D5). */
+    /** Allocates and only then makes sure that this term could still give it out (ADR 0002). */
     long allocate(long count) {
         if (!fence.holds(term)) {
             throw new PlacementException(PlacementError.NOT_LEADER, "outside the leader's fence");

@@ -11,22 +11,20 @@ import java.util.TreeSet;
  * Flags of etcd and file keys of pd-server that this node knows but does not use, so that both
  * originals' command lines and files start it.
  *
- * <p>A key without effect on safety is accepted with a warning. One that makes the original
- * stricter, such as a list of allowed certificate names, is refused unless it is switched off:
- * going on without it would be less secure than the user asked for.
+ * <p>A key without effect on safety is accepted with a warning. One that makes PD or etcd stricter,
+ * such as a list of allowed certificate names, is refused unless it is switched off: going on
+ * without it would be less secure than the user asked for.
  *
  * <p>Names are facts of etcd 3.4 to 3.6 (its help text) and of pd-server 8 (its configuration
  * types).
  */
-final class OriginalKeys {
+final class ForeignKeys {
 
     /** What happens when the key is set. */
     enum Effect {
         /** Accepted, with a warning. */
         IGNORED,
-        /**
-         * Refused as not supported yet, unless the value is empty, off or the original's default.
-         */
+        /** Refused as not supported yet, unless the value is empty, off or PD or etcd's default. */
         REFUSED
     }
 
@@ -220,7 +218,7 @@ final class OriginalKeys {
                             "enable-scheduling-fallback enable-tso-dynamic-switching"
                                     + " enable-resource-manager-fallback"));
 
-    private OriginalKeys() {}
+    private ForeignKeys() {}
 
     /** What etcd's flag does here; empty if etcd has no such flag. */
     static Optional<Effect> ofEtcdFlag(String spelling) {
