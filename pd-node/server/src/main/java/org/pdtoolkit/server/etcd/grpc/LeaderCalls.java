@@ -4,10 +4,10 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
@@ -15,6 +15,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.server.grpc.MemberChannels;
+import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -29,8 +30,7 @@ final class LeaderCalls {
 
     private final Consensus consensus;
     private final MemberChannels channels;
-    private final ScheduledExecutorService timer;
-    private final long patienceNanos;
+    private final Retry retry;
 
     LeaderCalls(
             Consensus consensus,
@@ -39,8 +39,7 @@ final class LeaderCalls {
             Duration requestTimeout) {
         this.consensus = consensus;
         this.channels = channels;
-        this.timer = timer;
-        this.patienceNanos = requestTimeout.toNanos();
+        this.retry = new Retry(timer, PAUSE_MILLIS, requestTimeout.toMillis());
     }
 
     /**
@@ -55,8 +54,7 @@ final class LeaderCalls {
     private final class Call<T> {
         private final Supplier<CompletableFuture<T>> here;
         private final Function<Channel, CompletableFuture<T>> there;
-        private final CompletableFuture<T> answer = new CompletableFuture<>();
-        private final long deadline = System.nanoTime() + patienceNanos;
+        private volatile KvError lastReason = KvError.NO_LEADER;
 
         Call(Supplier<CompletableFuture<T>> here, Function<Channel, CompletableFuture<T>> there) {
             this.here = here;
@@ -64,31 +62,26 @@ final class LeaderCalls {
         }
 
         CompletableFuture<T> start() {
-            attempt();
-            return answer;
+            return retry.ask(this::attempt)
+                    .thenApply(answer -> answer.orElseThrow(() -> new KvException(lastReason)));
         }
 
-        private void attempt() {
+        private CompletionStage<Optional<T>> attempt() {
             CompletableFuture<T> asked = null;
             try {
                 asked = asked();
             } catch (IllegalArgumentException unusableUrl) {
                 // As if it had none.
             }
-            if (asked == null) {
-                again(KvError.NO_LEADER);
-                return;
-            }
-            asked.whenComplete(
-                    (value, failure) -> {
-                        if (failure == null) {
-                            answer.complete(value);
-                        } else if (passes(failure)) {
-                            again(KvError.TIMEOUT);
-                        } else {
-                            answer.completeExceptionally(failure);
-                        }
-                    });
+            lastReason = asked == null ? KvError.NO_LEADER : KvError.TIMEOUT;
+            return asked == null
+                    ? Retry.again()
+                    : asked.thenApply(Optional::of)
+                            .exceptionallyCompose(
+                                    failure ->
+                                            passes(failure)
+                                                    ? Retry.again()
+                                                    : CompletableFuture.failedFuture(failure));
         }
 
         /** {@code null} while nobody can be asked. */
@@ -104,18 +97,6 @@ final class LeaderCalls {
                 }
             }
             return null;
-        }
-
-        private void again(KvError inTheEnd) {
-            if (System.nanoTime() - deadline >= 0) {
-                answer.completeExceptionally(new KvException(inTheEnd));
-                return;
-            }
-            try {
-                timer.schedule(this::attempt, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException stopping) {
-                answer.completeExceptionally(new KvException(KvError.STOPPED));
-            }
         }
 
         /** Whether another try may do better. */

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdLeadership;
@@ -22,6 +21,7 @@ import org.pdtoolkit.server.port.HttpField;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.port.Outbound;
 import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -35,7 +35,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  */
 final class LeaderProxy {
     private static final String REDIRECTOR = "PD-Redirector";
-    private static final long FIRST_WAIT_MILLIS = 100;
+    private static final long PAUSE_MILLIS = 50;
     private static final long WAIT_MILLIS_MAX = 3_000;
 
     /** Of the request, written anew by the client library or here. */
@@ -61,7 +61,7 @@ final class LeaderProxy {
     private final PdLeadership leadership;
     private final MemberClient client;
     private final String ownName;
-    private final ScheduledExecutorService timer;
+    private final Retry retry;
 
     LeaderProxy(
             PdLeadership leadership,
@@ -71,7 +71,7 @@ final class LeaderProxy {
         this.leadership = leadership;
         this.client = client;
         this.ownName = ownName;
-        this.timer = timer;
+        this.retry = new Retry(timer, PAUSE_MILLIS, WAIT_MILLIS_MAX);
     }
 
     /**
@@ -82,49 +82,26 @@ final class LeaderProxy {
         if (call.field(REDIRECTOR).isPresent()) {
             return done(Replies.early(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
         }
-        CompletableFuture<HttpReply> answer = new CompletableFuture<>();
-        attempt(call, v2, local, answer, FIRST_WAIT_MILLIS, 0);
-        return answer;
+        return retry.ask(() -> attempt(call, v2, local))
+                .thenApply(answer -> answer.orElseGet(LeaderProxy::noLeader));
     }
 
-    private void attempt(
-            HttpCall call,
-            boolean v2,
-            Supplier<CompletionStage<HttpReply>> local,
-            CompletableFuture<HttpReply> answer,
-            long waitMillis,
-            long waitedMillis) {
+    private static HttpReply noLeader() {
+        return Replies.early(false, ErrorCatalogue.REDIRECT_NO_LEADER);
+    }
+
+    private CompletionStage<Optional<HttpReply>> attempt(
+            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
         if (leadership.serving()) {
-            complete(answer, local.get());
-            return;
+            return local.get().thenApply(Optional::of);
         }
-        Optional<Member> leader =
-                leadership.leader().filter(member -> !member.clientUrls().isEmpty());
-        if (leader.isPresent()) {
-            complete(answer, send(call, leader.get().clientUrls(), 0));
-        } else if (v2) {
-            answer.complete(Replies.early(true, ErrorCatalogue.LEADER_NIL));
-        } else if (waitedMillis >= WAIT_MILLIS_MAX) {
-            answer.complete(Replies.early(false, ErrorCatalogue.REDIRECT_NO_LEADER));
-        } else {
-            long pause = Math.min(waitMillis, WAIT_MILLIS_MAX - waitedMillis);
-            timer.schedule(
-                    () -> attempt(call, v2, local, answer, pause * 2, waitedMillis + pause),
-                    pause,
-                    TimeUnit.MILLISECONDS);
+        List<String> urls = leadership.leader().map(Member::clientUrls).orElse(List.of());
+        if (!urls.isEmpty()) {
+            return send(call, urls, 0).thenApply(Optional::of);
         }
-    }
-
-    private static void complete(
-            CompletableFuture<HttpReply> answer, CompletionStage<HttpReply> with) {
-        with.whenComplete(
-                (reply, failure) -> {
-                    if (failure == null) {
-                        answer.complete(reply);
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
+        return v2
+                ? done(Replies.early(true, ErrorCatalogue.LEADER_NIL)).thenApply(Optional::of)
+                : Retry.again();
     }
 
     private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {
