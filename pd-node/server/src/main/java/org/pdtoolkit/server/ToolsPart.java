@@ -5,14 +5,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.placement.PdRestore.Lift;
 import org.pdtoolkit.server.observe.HealthChecks;
+import org.pdtoolkit.server.pd.access.Audit;
+import org.pdtoolkit.server.pd.access.AuditLog;
 import org.pdtoolkit.server.pd.access.CallGuard;
 import org.pdtoolkit.server.pd.access.RequestGuard;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.MaintenanceTasks;
 import org.pdtoolkit.server.pd.cluster.Markers;
 import org.pdtoolkit.server.pd.http.AbsentPages;
+import org.pdtoolkit.server.pd.http.AuditPages;
 import org.pdtoolkit.server.pd.http.CachePages;
+import org.pdtoolkit.server.pd.http.DescriptionPages;
 import org.pdtoolkit.server.pd.http.GuardPages;
 import org.pdtoolkit.server.pd.http.MaintenancePages;
 import org.pdtoolkit.server.pd.http.ReadyPages;
@@ -20,11 +25,14 @@ import org.pdtoolkit.server.pd.http.RestorePages;
 import org.pdtoolkit.server.pd.http.ServicePages;
 import org.pdtoolkit.server.pd.settings.ConfigView;
 import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** What tools call that install, restart and restore clusters. */
 final class ToolsPart implements Part {
     private static final Duration FOLLOW = Duration.ofSeconds(2);
+    private static final long AUDIT_PAUSE_MILLIS = 50;
+    private static final long AUDIT_LIMIT_MILLIS = 30_000;
 
     private final PlacementPart placement;
     private final ClusterPart cluster;
@@ -58,8 +66,21 @@ final class ToolsPart implements Part {
 
     @Override
     public List<Pages> pages() {
+        Retry retry = new Retry(node.threads().timer(), AUDIT_PAUSE_MILLIS, AUDIT_LIMIT_MILLIS);
+        AuditLog log =
+                new AuditLog(
+                        placement.store(),
+                        placement.kv()::key,
+                        retry,
+                        PlacementPart.CLOCKS::monotonicNanos);
+        Audit audit =
+                new Audit(
+                        log, node.config().name(), PlacementPart.CLOCKS::wallMillis, retry.timer());
         return List.of(
-                new GuardPages(placement.cluster(), guard, ToolsPart::isCall, node.metrics()),
+                new AuditPages(log),
+                new DescriptionPages(),
+                new GuardPages(
+                        placement.cluster(), guard, audit, ToolsPart::isCall, node.metrics()),
                 new ReadyPages(checks, cluster::knowledge),
                 new MaintenancePages(
                         new MaintenanceTasks(placement.kv(), PlacementPart.CLOCKS::wallMillis)),

@@ -17,8 +17,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,8 @@ import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.server.pd.access.OpenApi;
+import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.server.support.RawHttp;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -191,6 +196,48 @@ class PdNodeTest {
             assertTrue(words[3].equals("untyped") || total == words[3].equals("counter"), line);
             assertFalse(words[2].matches(".*_(count|sum|bucket)"), line);
         }
+    }
+
+    @Test
+    void theApiDescriptionHasEveryRouteAndNoOther() {
+        Router router = new Router();
+        PdNode.start(
+                        config(),
+                        given -> {
+                            Parts parts = Parts.of(given);
+                            parts.offers(Part::pages).forEach(pages -> pages.addTo(router));
+                            return new Parts(
+                                    parts.all().stream().map(PdNodeTest::onlyClosed).toList(),
+                                    Optional.empty());
+                        },
+                        failure -> {})
+                .close();
+        Set<String> served = new TreeSet<>();
+        router.routes().forEach(route -> served.add(plain(route.replace(Router.ANY, "GET"))));
+        Set<String> described = new TreeSet<>();
+        Map<?, ?> paths = (Map<?, ?>) ((Map<?, ?>) OpenApi.document()).get("paths");
+        paths.forEach(
+                (path, item) ->
+                        ((Map<?, ?>) item)
+                                .keySet()
+                                .forEach(method -> described.add(plain(method + " " + path))));
+
+        assertEquals(List.of(), served.stream().filter(r -> !described.contains(r)).toList());
+        assertEquals(List.of(), described.stream().filter(r -> !served.contains(r)).toList());
+    }
+
+    /** A part gives its pages once. */
+    private static Part onlyClosed(Part part) {
+        return new Part() {
+            @Override
+            public void close() {
+                part.close();
+            }
+        };
+    }
+
+    private static String plain(String route) {
+        return route.toLowerCase(Locale.ROOT).replaceAll("\\{[^}]*}", "{}");
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

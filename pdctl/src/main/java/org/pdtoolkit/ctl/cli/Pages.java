@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
@@ -57,5 +59,23 @@ public final class Pages {
     /** One segment of a path. */
     public static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /**
+     * The text of a page that pd-node has and PD lacks.
+     *
+     * @param what the records on it, a plural
+     */
+    public static String ofPdNode(Invocation call, String what, String path) {
+        try {
+            return call.client().get("get the " + what, path).body() + "\n";
+        } catch (CtlException e) {
+            throw e.getMessage().contains("404 page not found")
+                    ? new CtlException(
+                            ExitCode.FAILED,
+                            "this server does not keep its " + what,
+                            "pd-node does; PD's log has them")
+                    : e;
+        }
     }
 }

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -50,6 +51,12 @@ final class HttpExchange {
         head.append(" HTTP/1.1\r\nHost: ").append(endpoint.authority());
         head.append("\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
+        if (!request.isRead()) {
+            // For the audit log.
+            String user =
+                    URLEncoder.encode(System.getProperty("user.name"), StandardCharsets.UTF_8);
+            head.append("X-Caller-User: ").append(user).append("\r\n");
+        }
         if (request.body() != null && !request.headers().containsKey("Content-Type")) {
             head.append("Content-Type: application/json\r\n");
         }

@@ -33,7 +33,9 @@ final class HelpTopics {
 
     private static Map<String, List<String>> groups() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
-        groups.put("overview", List.of("top", "events", "doctor", "health", "explain", "hot"));
+        groups.put(
+                "overview",
+                List.of("top", "events", "audit", "doctor", "health", "explain", "hot"));
         groups.put("members", List.of("member", "ping", "cluster", "log"));
         groups.put("data", List.of("store", "region", "label", "keyspace", "key"));
         groups.put("balance", List.of("scheduler", "operator", "config"));

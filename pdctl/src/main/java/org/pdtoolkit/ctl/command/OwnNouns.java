@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.List;
 import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.command.cluster.AuditCommand;
 import org.pdtoolkit.ctl.command.context.ContextCommand;
 import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
 import org.pdtoolkit.ctl.command.live.EventsCommand;
@@ -18,6 +19,7 @@ final class OwnNouns {
             List.of(
                     "top",
                     "events",
+                    "audit",
                     "doctor",
                     "context",
                     "explain",
@@ -37,6 +39,7 @@ final class OwnNouns {
     static Node of(String name) {
         return switch (name) {
             case "events" -> EventsCommand.node();
+            case "audit" -> AuditCommand.node();
             case "wait" -> WaitCommand.node();
             case "source" -> SourceCommand.node();
             case "timing" -> TimingCommand.node();

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
  * @param target request target as sent: path and query, still percent-encoded
  * @param body whole body; must not be changed
  * @param client address of the caller
+ * @param certificateName common name in the certificate of the caller; empty without one
  * @param gone completes, on the network loop, if the caller goes away before it has its answer;
  *     what was begun for it may be given up then
  */
@@ -21,14 +22,26 @@ public record HttpCall(
         List<HttpField> fields,
         byte[] body,
         InetSocketAddress client,
+        String certificateName,
         CompletionStage<Void> gone) {
     public HttpCall {
         fields = List.copyOf(fields);
     }
 
+    /** A call without a certificate. */
+    public HttpCall(
+            String method,
+            String target,
+            List<HttpField> fields,
+            byte[] body,
+            InetSocketAddress client,
+            CompletionStage<Void> gone) {
+        this(method, target, fields, body, client, "", gone);
+    }
+
     /** The same call to another place. */
     public HttpCall withTarget(String other) {
-        return new HttpCall(method, other, fields, body, client, gone);
+        return new HttpCall(method, other, fields, body, client, certificateName, gone);
     }
 
     /** Path before the query, still percent-encoded. */

@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.server.tls.CommonName;
 
 /**
  * An HTTP/1.1 connection: hands complete requests, one at a time, to the {@link HttpHandler} and
@@ -187,12 +189,14 @@ final class HttpConnection extends ChannelDuplexHandler {
         for (Map.Entry<String, String> field : request.headers()) {
             fields.add(new HttpField(field.getKey(), field.getValue()));
         }
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
         return new HttpCall(
                 request.method().name(),
                 request.uri(),
                 fields,
                 ByteBufUtil.getBytes(request.content()),
                 (InetSocketAddress) ctx.channel().remoteAddress(),
+                tls == null ? "" : CommonName.ofPeer(tls.engine().getSession()),
                 gone);
     }
 

@@ -40,8 +40,10 @@ public final class Router {
                 HttpCall call, String route, Supplier<CompletionStage<HttpReply>> page);
     }
 
+    private static final Gate OPEN = (call, route, page) -> page.get();
+
     private final List<Route> routes = new ArrayList<>();
-    private Gate gate = (call, route, page) -> page.get();
+    private Gate gate = OPEN;
 
     /**
      * Adds a route.
@@ -63,6 +65,24 @@ public final class Router {
      * @param path as it was sent; all but a few pages are looked up by what it is decoded to
      */
     public CompletionStage<HttpReply> answer(HttpCall call, String path) {
+        return answer(call, path, gate);
+    }
+
+    /** Gets a page for the node's own use while it answers {@code cause}; the gate is not asked. */
+    public CompletionStage<HttpReply> read(HttpCall cause, String target) {
+        HttpCall call =
+                new HttpCall("GET", target, List.of(), new byte[0], cause.client(), cause.gone());
+        return answer(call, call.rawPath(), OPEN);
+    }
+
+    /** Method and path of every route, with a blank between them. */
+    public List<String> routes() {
+        return routes.stream()
+                .map(route -> route.method() + " " + String.join("/", route.segments()))
+                .toList();
+    }
+
+    private CompletionStage<HttpReply> answer(HttpCall call, String path, Gate through) {
         List<String> sent = List.of(path.split("/", -1));
         List<String> decoded;
         try {
@@ -78,7 +98,7 @@ public final class Router {
                 continue;
             }
             if (takes(route, call)) {
-                return gate.answer(
+                return through.answer(
                         call,
                         String.join("/", route.segments()),
                         () -> route.page().answer(call, variables.get()));

@@ -4,6 +4,8 @@ import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** What a certificate calls its owner. */
 public final class CommonName {
@@ -20,6 +22,15 @@ public final class CommonName {
             }
             return "";
         } catch (InvalidNameException e) {
+            return "";
+        }
+    }
+
+    /** That of the other side of a connection; empty if it showed no certificate. */
+    public static String ofPeer(SSLSession session) {
+        try {
+            return of((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
             return "";
         }
     }

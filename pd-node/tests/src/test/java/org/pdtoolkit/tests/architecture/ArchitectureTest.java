@@ -80,13 +80,13 @@ class ArchitectureTest {
             server.etcd.gateway    | port work
             server.etcd.grpc       | errors etcd.auth grpc tls work
             server.etcd.pages      | observe port rest work
-            server.pd.access       | rest
+            server.pd.access       | port rest work
             server.pd.cluster      | errors rest work
             server.pd.replication  | pd.cluster rest
             server.pd.metrics      | observe pd.replication
             server.pd.settings     | config errors pd.cluster rest
             server.pd.resource     | errors pd.settings rest
-            server.pd.keyspace     | errors pd.cluster rest
+            server.pd.keyspace     | errors pd.cluster rest work
             server.pd.gc           | errors pd.keyspace rest
             server.pd.grpc         | errors grpc observe port tls
             server.pd.grpc         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Tabled;
-import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -39,17 +38,7 @@ final class ElectionsCommand {
     }
 
     private static void show(Invocation call) {
-        try {
-            String body = call.client().get("get the elections", PATH).body();
-            call.show(new Tabled(body + "\n", ElectionsCommand::columns));
-        } catch (CtlException e) {
-            throw e.getMessage().contains("404 page not found")
-                    ? new CtlException(
-                            ExitCode.FAILED,
-                            "this server does not keep its elections",
-                            "pd-node does; PD's log has them")
-                    : e;
-        }
+        call.show(new Tabled(Pages.ofPdNode(call, "elections", PATH), ElectionsCommand::columns));
     }
 
     /** One row an election, newest first. */

@@ -7,12 +7,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.kv.AuthView;
@@ -127,7 +125,7 @@ final class AccessRule implements ServerInterceptor {
         if (certificateNames && ownCertificate) {
             SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
             if (session != null) {
-                return () -> new Caller(commonName(session), auth.local().revision());
+                return () -> new Caller(CommonName.ofPeer(session), auth.local().revision());
             }
         }
         return Identity.ANONYMOUS;
@@ -142,14 +140,6 @@ final class AccessRule implements ServerInterceptor {
     }
 
     /** Common name of the client's certificate; empty if there is none. */
-    private static String commonName(SSLSession session) {
-        try {
-            return CommonName.of((X509Certificate) session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
-            return "";
-        }
-    }
-
     private static Metadata.Key<String> text(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }

@@ -1,7 +1,5 @@
 /**
- * Which requests are noted in the log, and how many of a kind are let in.
- *
- * <p>Start with {@link org.pdtoolkit.server.pd.access.RequestGuard}. HTTP pages and gRPC calls ask
- * it before they answer; it knows neither.
+ * The table of HTTP routes and what rests on it: request limits, the audit log and the OpenAPI
+ * description. Start with {@link org.pdtoolkit.server.pd.access.ApiRoute}.
  */
 package org.pdtoolkit.server.pd.access;

@@ -20,11 +20,29 @@ public final class AbsentPages implements Pages {
     @Override
     public void addTo(Router router) {
         router.add("POST", PdApi.V1 + "/plugin", absent("load " + PLUGIN))
-                .add("DELETE", PdApi.V1 + "/plugin", absent("unload " + PLUGIN))
-                .add(
-                        Router.ANY,
+                .add("DELETE", PdApi.V1 + "/plugin", absent("unload " + PLUGIN));
+        Page noProfiles = absent("profiles are Go's: use jcmd and JFR on this server");
+        for (String path :
+                List.of(
                         PdApi.V1 + "/debug/pprof/{name}",
-                        absent("profiles are Go's: use jcmd and JFR on this server"));
+                        "/debug/pprof/",
+                        "/debug/pprof/{name}",
+                        "/debug/vars")) {
+            router.add(Router.ANY, path, noProfiles);
+        }
+        String resources = SecondApi.RESOURCE_ROOT + "api/v1";
+        router.add(
+                        "POST",
+                        resources + "/primary/transfer",
+                        absent("the PD leader manages resources: use /pd/api/v1/leader/transfer"))
+                .add(
+                        "PUT",
+                        resources + "/admin/log",
+                        absent("the PD leader manages resources: use /pd/api/v1/admin/log"))
+                .add(
+                        "POST",
+                        resources + "/config/controller/ru-version/{keyspace}",
+                        absent("versions of request units by keyspace are not built"));
         // As PD answers while pd-server.metric-storage names none.
         Page noStorage =
                 (call, variables) ->

@@ -3,16 +3,17 @@ package org.pdtoolkit.server.pd.http;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.server.observe.Histogram;
 import org.pdtoolkit.server.observe.Histograms;
 import org.pdtoolkit.server.observe.MetricRegistry;
+import org.pdtoolkit.server.pd.access.ApiRoute;
+import org.pdtoolkit.server.pd.access.Audit;
 import org.pdtoolkit.server.pd.access.GuardSettings;
 import org.pdtoolkit.server.pd.access.GuardSettings.Section;
 import org.pdtoolkit.server.pd.access.Limit;
@@ -29,20 +30,23 @@ import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.server.rest.SecondApi;
 
 /**
- * Notes requests in the log and limits them, and lets operators set how. All answers are plain
- * text.
+ * Audits requests and limits them, and lets operators set how. All answers are plain text.
  *
  * <p>Source: {@code server/api/service_middleware.go} of PD.
  */
 public final class GuardPages implements Pages {
-    private static final Logger LOG = LogManager.getLogger(GuardPages.class);
+    private static final String ROOT = "/service-middleware/config";
     private static final String PLAIN = "text/plain; charset=UTF-8";
-    private static final String CALLER = "X-Caller-ID";
+
+    /** Requests whose limits could lock operators out. */
+    private static final Set<String> FREE = Set.of("SetRateLimitConfig", "SetGRPCRateLimitConfig");
+
     private static final long FIRST_NANOS = 500_000;
     private static final int BOUNDS = 13;
 
     private final PdCluster cluster;
     private final RequestGuard guard;
+    private final Audit audit;
     private final Predicate<String> isCall;
     private final Histograms times =
             new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "service", "method");
@@ -53,43 +57,47 @@ public final class GuardPages implements Pages {
     public GuardPages(
             PdCluster cluster,
             RequestGuard guard,
+            Audit audit,
             Predicate<String> isCall,
             MetricRegistry metrics) {
         metrics.histograms(
                 "pd_service_audit_handling_seconds", "Time of HTTP requests to PD's API.", times);
         this.cluster = cluster;
         this.guard = guard;
+        this.audit = audit;
         this.isCall = isCall;
     }
 
     @Override
     public void addTo(Router router) {
-        String root = "/service-middleware/config";
-        new ClusterRoutes(router.behind(this::guarded), cluster)
+
+        router.behind((call, path, page) -> guarded(router, call, path, page));
+        new ClusterRoutes(router, cluster)
                 .always(
                         "GET",
-                        root,
+                        ROOT,
                         (call, v) -> SecondApi.done(Replies.tree(200, guard.settings().json())))
-                .always("POST", root, this::configure)
-                .always("POST", root + "/rate-limit", this::limit)
-                .always("POST", root + "/grpc-rate-limit", this::limitCalls);
+                .always("POST", ROOT, this::configure)
+                .always("POST", ROOT + "/rate-limit", this::limit)
+                .always("POST", ROOT + "/grpc-rate-limit", this::limitCalls);
     }
 
     private CompletionStage<HttpReply> guarded(
-            HttpCall call, String route, Supplier<CompletionStage<HttpReply>> page) {
-        String name = RequestNames.of(call.method(), route);
-        if (name == null) {
+            Router router, HttpCall call, String path, Supplier<CompletionStage<HttpReply>> page) {
+        ApiRoute route = ApiRoute.of(call.method(), path).orElse(null);
+        if (route == null) {
             return page.get();
         }
-        if (guard.settings().audit() && !call.method().equals("GET")) {
-            LOG.info(
-                    "request name={} method={} target={} from={} caller={}",
-                    name,
-                    call.method(),
-                    call.target(),
-                    call.client(),
-                    call.field(CALLER).orElse(""));
-        }
+        // The switch itself is always audited, so that the log shows both ends of a gap.
+        Supplier<CompletionStage<HttpReply>> audited =
+                guard.settings().audit() || path.endsWith(ROOT)
+                        ? () -> audit.around(router, call, route, page)
+                        : page;
+        return route.name().map(name -> limited(name, audited)).orElseGet(audited);
+    }
+
+    private CompletionStage<HttpReply> limited(
+            String name, Supplier<CompletionStage<HttpReply>> page) {
         Runnable answered = guard.enter(Section.HTTP, name);
         if (answered == null) {
             return SecondApi.done(Replies.plain(429, "Too Many Requests\n"));
@@ -182,19 +190,29 @@ public final class GuardPages implements Pages {
                 if (path.isEmpty()) {
                     return refused("The path is empty.");
                 }
-                name = RequestNames.of(text(body, "method"), path);
+                name = nameOf(text(body, "method"), path);
             }
             default -> {
                 return refused("The type is invalid.");
             }
         }
-        if (name == null || !RequestNames.known(name)) {
+        if (ApiRoute.all().stream()
+                .flatMap(route -> route.name().stream())
+                .noneMatch(name::equals)) {
             return refused("There is no label matched.");
         }
-        if (RequestNames.free(name)) {
+        if (FREE.contains(name)) {
             return refused("This service is in allow list whose config can not be changed.");
         }
         return set(Section.HTTP, name, body, "Rate limiter");
+    }
+
+    /** Empty for none. In PD the settings of all schedulers are one route. */
+    private static String nameOf(String method, String path) {
+        if (path.equals(PdApi.V1 + "/scheduler-config")) {
+            return method.equals("GET") ? "GetSchedulerConfig" : "HandleSchedulerConfig";
+        }
+        return ApiRoute.of(method, path).flatMap(ApiRoute::name).orElse("");
     }
 
     private CompletionStage<HttpReply> limitCalls(HttpCall call, List<String> variables) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.server.pd.access.Audit;
 import org.pdtoolkit.server.port.EndToEndFields;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpField;
@@ -34,7 +35,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * <p>Thread: any; never blocks.
  */
 final class LeaderProxy {
-    private static final String REDIRECTOR = "PD-Redirector";
+
     private static final long PAUSE_MILLIS = 50;
     private static final long WAIT_MILLIS_MAX = 3_000;
 
@@ -45,6 +46,7 @@ final class LeaderProxy {
                     "content-length",
                     "expect",
                     "host",
+                    "x-forwarded-certificate-name",
                     "x-forwarded-for",
                     "x-forwarded-port");
 
@@ -79,7 +81,7 @@ final class LeaderProxy {
      */
     CompletionStage<HttpReply> forward(
             HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
-        if (call.field(REDIRECTOR).isPresent()) {
+        if (call.field(Audit.REDIRECTOR).isPresent()) {
             return done(Replies.early(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
         }
         return retry.ask(() -> attempt(call, v2, local))
@@ -135,8 +137,11 @@ final class LeaderProxy {
         if (call.client().getAddress() != null) {
             request.header("X-Forwarded-For", call.client().getAddress().getHostAddress());
         }
+        if (!call.certificateName().isEmpty()) {
+            request.header(Audit.FORWARDED_NAME, PdApi.fieldText(call.certificateName()));
+        }
         return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
-                .header(REDIRECTOR, ownName);
+                .header(Audit.REDIRECTOR, ownName);
     }
 
     private static HttpReply copy(HttpResponse<byte[]> response) {

@@ -35,6 +35,7 @@ public final class PdApi implements HttpApi.Dispatcher {
                     V1 + "/status",
                     V1 + "/health",
                     ElectionPages.PATH,
+                    DescriptionPages.PATH,
                     V1 + "/ping",
                     V1 + "/version",
                     V1 + "/debug/pprof",

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -14,6 +14,7 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
@@ -104,10 +105,12 @@ public final class Keyspaces {
 
     private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {
         KeyspaceSettings rules = KeyspaceSettings.of(cluster.records());
-        CompletableFuture<Boolean> split = new CompletableFuture<>();
+
         long id = keyspace.getId();
-        Wait wait = new Wait(id, rules, System.nanoTime(), split);
-        wait.poll();
+        CompletableFuture<Boolean> split =
+                new Retry(timer, rules.intervalMillis(), rules.timeoutMillis())
+                        .ask(() -> ifSplit(id, rules))
+                        .thenApply(Optional::isPresent);
         return split.thenCompose(
                 done ->
                         done
@@ -121,30 +124,11 @@ public final class Keyspaces {
                                 : removed(keyspace));
     }
 
-    /** Looks again and again whether regions begin at the ends of a keyspace. */
-    private final class Wait {
-        private final long id;
-        private final KeyspaceSettings rules;
-        private final long sinceNanos;
-        private final CompletableFuture<Boolean> split;
-
-        Wait(long id, KeyspaceSettings rules, long sinceNanos, CompletableFuture<Boolean> split) {
-            this.id = id;
-            this.rules = rules;
-            this.sinceNanos = sinceNanos;
-            this.split = split;
-        }
-
-        void poll() {
-            if (KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()))) {
-                split.complete(true);
-            } else if (System.nanoTime() - sinceNanos
-                    > TimeUnit.MILLISECONDS.toNanos(rules.timeoutMillis())) {
-                split.complete(false);
-            } else {
-                timer.schedule(this::poll, rules.intervalMillis(), TimeUnit.MILLISECONDS);
-            }
-        }
+    /** The id, once regions begin at the ends of its keyspace. */
+    private CompletionStage<Optional<Long>> ifSplit(long id, KeyspaceSettings rules) {
+        return KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()))
+                ? CompletableFuture.completedFuture(Optional.of(id))
+                : Retry.again();
     }
 
     private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {

@@ -9,11 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.placement.PdRestore.Lift;
 import org.pdtoolkit.server.observe.MetricRegistry;
+import org.pdtoolkit.server.pd.access.Audit;
+import org.pdtoolkit.server.pd.access.AuditLog;
 import org.pdtoolkit.server.pd.access.RequestGuard;
 import org.pdtoolkit.server.pd.cluster.MaintenanceTasks;
 import org.pdtoolkit.server.pd.cluster.Markers;
@@ -22,6 +26,8 @@ import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.server.support.MemoryKv;
 import org.pdtoolkit.server.support.ScriptedPlacement;
+import org.pdtoolkit.server.work.AdapterTimer;
+import org.pdtoolkit.server.work.Retry;
 
 /** Pages of tools that run and restore clusters; most answers are recorded ones of PD. */
 class ToolsPagesTest {
@@ -32,6 +38,7 @@ class ToolsPagesTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<String> done = new ArrayList<>();
     private final MetricRegistry metrics = new MetricRegistry();
+    @AutoClose private final AdapterTimer timer = new AdapterTimer();
     private final Router router = new Router();
 
     private final PdRestore restore =
@@ -71,7 +78,14 @@ class ToolsPagesTest {
     void open() {
         placement.bootstrapped = true;
         RequestGuard guard = new RequestGuard(kv, nanos::get);
-        new GuardPages(placement, guard, "GetRegion"::equals, metrics).addTo(router);
+        AuditLog log = new AuditLog(kv, kv::key, new Retry(timer, 1, 1_000), nanos::get);
+        new GuardPages(
+                        placement,
+                        guard,
+                        new Audit(log, "pd1", () -> NOW, timer),
+                        "GetRegion"::equals,
+                        metrics)
+                .addTo(router);
         new MaintenancePages(new MaintenanceTasks(kv, () -> NOW)).addTo(router);
         new RestorePages(placement, restore, new Markers(kv), () -> 1_000).addTo(router);
         new MarkerPages(new Markers(kv)).addTo(router);

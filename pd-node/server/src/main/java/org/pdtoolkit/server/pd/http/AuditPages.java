@@ -1,0 +1,49 @@
+package org.pdtoolkit.server.pd.http;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.server.pd.access.AuditLog;
+import org.pdtoolkit.server.port.HttpCall;
+import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.rest.Query;
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.rest.SecondApi;
+
+/** The audit log. PD has no such page. */
+public final class AuditPages implements Pages {
+    private static final String PATH = PdApi.V1 + "/audit";
+    private static final int USUAL = 20;
+
+    private final AuditLog log;
+
+    public AuditPages(AuditLog log) {
+        this.log = log;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", PATH, this::records);
+    }
+
+    private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {
+        long before = number(call, "before", Long.MAX_VALUE);
+        long limit = number(call, "limit", USUAL);
+        if (before < 1 || limit < 1) {
+            return SecondApi.done(
+                    Replies.message(400, "limit and before are whole numbers from 1 on"));
+        }
+        return log.read(before, (int) Math.min(limit, AuditLog.KEPT_MAX))
+                .thenApply(records -> Replies.tree(200, records))
+                .exceptionally(Replies::failed);
+    }
+
+    private static long number(HttpCall call, String name, long absent) {
+        try {
+            return Query.has(call, name) ? Long.parseLong(Query.first(call, name)) : absent;
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+}

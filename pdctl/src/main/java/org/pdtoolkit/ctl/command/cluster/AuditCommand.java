@@ -1,0 +1,158 @@
+package org.pdtoolkit.ctl.command.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Table;
+
+/** {@code audit}: who changed what. */
+public final class AuditCommand {
+    private static final String PATH = "/pd/api/v1/audit?limit=";
+    private static final String EXAMPLE = "pdctl audit --limit 100";
+    private static final String SHOW = "pdctl audit show 12";
+    private static final int REQUEST_CHARS_MAX = 34;
+
+    private AuditCommand() {}
+
+    public static Node node() {
+        return Node.command("audit", "Shows who changed what, newest first.", AuditCommand::list)
+                .option(
+                        "--limit",
+                        "N",
+                        "how many records; 20 without it",
+                        List.of("20", "100", "2000"))
+                .about(
+                        "pd-node keeps the last 2,000 changes that were asked for over HTTP, also"
+                                + " refused ones. pd-http(7) has the fields and the limits.")
+                .example(EXAMPLE)
+                .with(
+                        Node.command(
+                                        "show",
+                                        "Shows one record, with values before and after.",
+                                        AuditCommand::show)
+                                .optional("NUMBER", "of the record; the newest without it", null)
+                                .example(SHOW))
+                .with(
+                        Node.command(
+                                        "verify",
+                                        "Checks that no record was edited or deleted.",
+                                        AuditCommand::verify)
+                                .example("pdctl audit verify"));
+    }
+
+    private static String page(Invocation call, String query) {
+        return Pages.ofPdNode(call, "audit records", PATH + query);
+    }
+
+    private static long positive(String text, String example) {
+        if (!text.matches("0*[1-9][0-9]{0,17}")) {
+            throw CtlException.usage(
+                    "'" + text + "' is not a whole number from 1 on", "for example: " + example);
+        }
+        return Long.parseLong(text);
+    }
+
+    private static void list(Invocation call) {
+        long limit = positive(Objects.requireNonNullElse(call.option("--limit"), "20"), EXAMPLE);
+        call.show(new Tabled(page(call, Long.toString(limit)), AuditCommand::columns));
+    }
+
+    private static void show(Invocation call) {
+        long number = call.arguments().isEmpty() ? 0 : positive(call.argument(0), SHOW);
+        List<?> found =
+                (List<?>) Json.parse(page(call, number == 0 ? "1" : "1&before=" + (number + 1)));
+        if (found.isEmpty()
+                || (number != 0
+                        && !Json.text(found.get(0), "number").equals(Long.toString(number)))) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no such audit record",
+                    "'pdctl audit' lists those that are kept");
+        }
+        call.show(new Tabled(Json.pretty(found.get(0)), AuditCommand::details));
+    }
+
+    private static void verify(Invocation call) {
+        List<?> all = (List<?>) Json.parse(page(call, Integer.toString(Integer.MAX_VALUE)));
+        List<String> broken =
+                all.stream()
+                        .filter(record -> !intact(record))
+                        .map(record -> Json.text(record, "number"))
+                        .toList();
+        if (!broken.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    broken.size()
+                            + " of "
+                            + all.size()
+                            + " audit records do not match their hash; the newest is "
+                            + broken.get(0),
+                    "compare them with the 'audit:' lines in the logs of the members");
+        }
+        call.show(new Deeds.Done("Intact records: " + all.size() + "."));
+    }
+
+    private static boolean intact(Object record) {
+        return Boolean.TRUE.equals(Json.field(record, "intact"));
+    }
+
+    private static Table columns(Object records) {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object record : (List<?>) records) {
+            String who =
+                    Stream.of("certificate", "user", "address")
+                            .map(name -> Json.text(record, name))
+                            .filter(name -> !name.isEmpty())
+                            .findFirst()
+                            .orElse("");
+            String request =
+                    Json.text(record, "method")
+                            + " "
+                            + Json.text(record, "target").replaceFirst("^/[a-z-]+/api/v./", "");
+            String status = Json.text(record, "status");
+            rows.add(
+                    List.of(
+                            Json.text(record, "number"),
+                            Json.text(record, "time").replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
+                            who,
+                            request.length() > REQUEST_CHARS_MAX
+                                    ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
+                                    : request,
+                            intact(record)
+                                    ? Map.of("200", "ok", "0", "begun").getOrDefault(status, status)
+                                    : "ALTERED"));
+        }
+        return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);
+    }
+
+    private static Table details(Object record) {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object key : ((Map<?, ?>) record).keySet()) {
+            String name = key.toString();
+            if (Json.field(record, name) instanceof List<?> changes) {
+                changes.forEach(change -> rows.add(List.of("changed", change(change))));
+            } else if (!name.equals("previous_hash") && !Json.text(record, name).isEmpty()) {
+                rows.add(List.of(name, Json.text(record, name)));
+            }
+        }
+        return new Table(List.of(), rows);
+    }
+
+    private static String change(Object change) {
+        String field = Json.text(change, "field");
+        return (field.isEmpty() ? "" : field + ": ")
+                + Json.compact(Json.field(change, "before"))
+                + " -> "
+                + Json.compact(Json.field(change, "after"));
+    }
+}
