@@ -94,6 +94,9 @@ public final class ApplyLoop implements Worker {
     /** Term of the leadership for which the leases' clocks run, 0 while they do not. */
     private long leasesTerm;
 
+    /** The deletion that {@link #compactOn} began last. */
+    private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
+
     /**
      * @param compactLog told up to which index the log is no longer needed
      */
@@ -150,7 +153,7 @@ public final class ApplyLoop implements Worker {
         boolean queued =
                 queue.offer(
                         () -> {
-                            compactOn();
+                            compactStep();
                             if (machine.compactionDue() && !deleted.isDone()) {
                                 // At the end of the queue, so that writes come in between.
                                 awaitCompaction(deleted);
@@ -422,8 +425,16 @@ public final class ApplyLoop implements Worker {
         leasesTerm = term;
     }
 
-    /** Deletes some of what a compaction left behind, on an idle node too. */
+    /** Deletes all that a compaction left behind, on an idle node too. */
     public void compactOn() {
+        compactStep();
+        if (machine.compactionDue() && compaction.isDone()) {
+            compaction = new CompletableFuture<>();
+            awaitCompaction(compaction);
+        }
+    }
+
+    private void compactStep() {
         if (machine.compactionDue()) {
             machine.advance(applied);
         }

@@ -32,6 +32,15 @@ final class Deadlines {
      */
     void watch(CompletableFuture<?> future, Supplier<KvError> reason) {
         long timeout = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
+        watch(future, timeout, reason);
+    }
+
+    /** Fails {@code future} only if the member stops before it is done. */
+    void watchForStop(CompletableFuture<?> future) {
+        watch(future, Long.MAX_VALUE / 2, () -> KvError.TIMEOUT);
+    }
+
+    private void watch(CompletableFuture<?> future, long timeout, Supplier<KvError> reason) {
         long number = nextDeadline.incrementAndGet();
         deadlines.put(number, new Deadline(context.now() + timeout, future, reason));
         future.whenComplete((result, failure) -> deadlines.remove(number));

@@ -251,7 +251,8 @@ public final class KvService implements EtcdKv {
 
     private CompletableFuture<Long> afterDeletion(long revision) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
-        watchDeadline(deleted);
+        // A million records take longer than a request may. etcd waits for them too.
+        deadlines.watchForStop(deleted);
         apply.awaitCompaction(deleted);
         return deleted.thenApply(done -> revision);
     }

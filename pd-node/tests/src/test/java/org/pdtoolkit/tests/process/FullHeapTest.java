@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.RequestOp;
+import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /** A node with default settings refuses writes before its heap is full, and goes on from there. */
@@ -45,6 +47,28 @@ class FullHeapTest {
     void aFullStoreHasSpaceAgainAfterACompaction(String storage) {
         List<String> arguments = List.of("--etcd-only", "--quota-backend-bytes=16777216");
         fillEmptyAndFillAgain(storage, arguments, List.of(), 2_048);
+    }
+
+    /** As etcdctl asks for it. One step a second would take a hundred seconds. */
+    @Test
+    void aCompactionThatIsNotWaitedForMakesSpaceWithoutFurtherWrites() {
+        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, ALONE);
+                EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
+            cluster.start();
+            EtcdSession.untilServed(PATIENCE, () -> session.kv().range(keys(1)));
+            for (int i = 0; i < 1_000; i++) {
+                assertEquals("OK", put(session, 0, 8));
+            }
+            long full = bytesInUse(session);
+            long revision = session.kv().range(keys(1)).getHeader().getRevision();
+            session.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+            LocalCluster.await(
+                    "space", Duration.ofSeconds(30), () -> bytesInUse(session) < full / 10);
+        }
+    }
+
+    private static long bytesInUse(EtcdSession session) {
+        return session.maintenance().status(StatusRequest.getDefaultInstance()).getDbSizeInUse();
     }
 
     @Tag("long")
@@ -127,6 +151,7 @@ class FullHeapTest {
                         .getHeader()
                         .getRevision();
         session.kv()
+                .withDeadlineAfter(PATIENCE)
                 .compact(
                         CompactionRequest.newBuilder()
                                 .setRevision(revision)
