@@ -95,7 +95,7 @@ find_node_flags() {
     # collection of the parallel collector takes longer; G1 needs none, and keeps its pauses near 0.1.
     # Left to itself it would take half as much memory again.
     local defaults="-Xms256m -Xmx1536m -XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:GCTimeRatio=4"
-    defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17'
+    defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
     # Large pages shorten the median time for a timestamp, for 30 MB more of memory. A JVM that cannot
     # have them says so aloud.
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
@@ -173,6 +173,14 @@ http_status() {
         exec {connection}>&-
     fi
 }
+
+# Prints the whole answer to GET PORT PATH on loopback, or fails. Bash itself reads a socket byte by
+# byte, which takes seconds for a page of metrics.
+http_page() (
+    exec 2>/dev/null {connection}<>"/dev/tcp/127.0.0.1/$1" || exit 1
+    printf 'GET %s HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n' "$2" >&"$connection"
+    timeout 30 cat <&"$connection"
+)
 
 # Sets status and reply to the answer of POST PORT PATH BODY on loopback, the body being JSON.
 http_post() {
