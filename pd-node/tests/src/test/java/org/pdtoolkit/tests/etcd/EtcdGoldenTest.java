@@ -109,6 +109,11 @@ class EtcdGoldenTest {
         replay.waitFor();
         String output = Files.readString(log);
         assertTrue(Files.exists(report), output);
+        if (output.contains("cluster  <CLUSTER>")) {
+            // The id follows from the ports. etcdctl pads one in sixteen, which no recording shows.
+            replay(session, minor, printedOtherwise);
+            return;
+        }
         Set<String> failed = new TreeSet<>();
         int cases = 0;
         Matcher matcher = CASE.matcher(Files.readString(report));
