@@ -231,6 +231,8 @@
               <!-- "processing" would only complain that no annotation of a library has a processor. -->
               <arg>-Xlint:all,-processing,-classfile</arg>
               <arg>-Werror</arg>
+              <!-- Joining strings through invokedynamic builds classes at first use: at a start, in a failover. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.*</arg>

@@ -14,7 +14,7 @@ final class Understudy implements Runnable {
     /** The start itself needs the processors more. */
     private static final int BEGIN_MILLIS = 1_000;
 
-    private static final int REHEARSALS = 100;
+    private static final int REHEARSALS = 20;
     private static final int PAUSE_MILLIS = 10;
 
     private final PlacementConfig config;

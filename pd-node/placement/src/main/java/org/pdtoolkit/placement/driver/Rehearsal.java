@@ -10,6 +10,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.PlacementConfig;
+import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
@@ -22,7 +23,7 @@ import org.pdtoolkit.placement.TimeSource;
 public final class Rehearsal {
     private static final long STEP_NANOS = 10_000_000L;
     private static final int STEPS_MAX = 1_000;
-    private static final int TIMESTAMPS = 100;
+    private static final int TIMESTAMPS = 500;
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Stage stage = new Stage();
@@ -52,7 +53,7 @@ public final class Rehearsal {
                         stage,
                         time,
                         tasks::add,
-                        event -> {},
+                        PlacementEvent::text,
                         AllocatorPeers.NONE);
         driver.start();
     }

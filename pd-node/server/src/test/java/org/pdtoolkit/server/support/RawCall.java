@@ -123,12 +123,14 @@ public final class RawCall implements AutoCloseable {
      * @param frameMax size of the largest
      */
     public void sendInPieces(ByteBuf all, int frameMax, Random random) throws InterruptedException {
+        int total = all.readableBytes();
         while (all.isReadable()) {
             int size = Math.min(1 + random.nextInt(frameMax), all.readableBytes());
             stream.writeAndFlush(
                     new DefaultHttp2DataFrame(
                             Unpooled.copiedBuffer(all.readSlice(size)), !all.isReadable()));
-            if (random.nextInt(20) == 0) {
+            // However small the frames are, some hundred rests are enough.
+            if (random.nextInt(Math.max(20, total / frameMax / 100)) == 0) {
                 // The server comes to rest between two frames.
                 TimeUnit.MILLISECONDS.sleep(1);
             }
