@@ -37,7 +37,7 @@ public interface PdScheduling {
     /** The regions as they are known now, on followers too. */
     RegionReads regions();
 
-    /** Hands in what a store reports of a region; see {@link #whenRoom} and {@link #hasRoom}. */
+    /** Hands in what a store reports of a region; see {@link #whenRoom}. */
     void report(Region region);
 
     /**
@@ -45,7 +45,4 @@ public interface PdScheduling {
      * came than could be dealt with.
      */
     void whenRoom(Runnable next);
-
-    /** Whether another report may come now. */
-    boolean hasRoom();
 }

@@ -340,11 +340,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         reports.whenRoom(next);
     }
 
-    @Override
-    public boolean hasRoom() {
-        return reports.hasRoom();
-    }
-
     /** How many reports came and were not taken in yet. Thread: any. */
     public int reportsWaiting() {
         return reports.waiting();

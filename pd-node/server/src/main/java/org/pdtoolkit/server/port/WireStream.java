@@ -10,7 +10,6 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A stream of a gRPC call whose messages a service may take as they come off the wire. Unpacking a
@@ -90,12 +89,9 @@ public final class WireStream {
         context.executor().execute(task);
     }
 
-    /**
-     * Runs something on the network loop when all its connections have been read from once more.
-     */
+    /** Runs something on the network loop when its turn has come; see {@link Backlog}. */
     public void nextTurn(Runnable task) {
-        // What is merely executed comes before the connections.
-        context.executor().schedule(task, 0, TimeUnit.NANOSECONDS);
+        Backlog.add(context.executor(), task);
     }
 
     /**

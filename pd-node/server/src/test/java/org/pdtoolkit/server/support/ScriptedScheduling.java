@@ -95,11 +95,6 @@ public final class ScriptedScheduling implements PdScheduling {
     }
 
     @Override
-    public boolean hasRoom() {
-        return true;
-    }
-
-    @Override
     public synchronized void report(Region region) {
         listener.accept(scheduling.regionHeartbeat(region));
     }

@@ -38,7 +38,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private static final long BIND_NANOS = 60_000 * NANOS_PER_MILLI;
 
     /** Timestamps are given out on the same network loops, and must not wait for many reports. */
-    private static final int AT_ONCE = 16;
+    private static final int AT_ONCE = 32;
 
     private final PdChecks checks;
     private final PdScheduling cluster;
@@ -47,7 +47,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private final ReplicationMode replication;
     private final ServerCallStreamObserver<RegionHeartbeatResponse> client;
 
-    /** Reports that came while there was no room. */
+    /** Reports that wait for their turn, or for room. */
     private final Queue<byte[]> waiting = new ArrayDeque<>();
 
     /** The one that came last. */
@@ -73,7 +73,11 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         this.streams = streams;
         this.replication = replication;
         this.client = client;
-        client.setOnCancelHandler(this::canceled);
+        client.setOnCancelHandler(
+                () -> {
+                    catchUp(AT_ONCE);
+                    canceled();
+                });
         client.disableAutoRequest();
         client.request(1);
         wire.ifPresent(
@@ -101,10 +105,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private boolean takeFromWire(WireStream stream, ByteBuf data, int from, int until) {
         byte[] message = new byte[until - from];
         data.getBytes(from, message);
-        if (waiting.isEmpty() && cluster.hasRoom()) {
-            take(message);
-            return true;
-        }
+
         waiting.add(message);
         stream.keep(message.length);
         if (waiting.size() == 1) {
