@@ -18,7 +18,8 @@ class AuditTest {
             {"number":1234,"time":"2026-12-24T07:00:00.120Z","user":"tidb","certificate":"",
              "method":"POST","target":"/pd/api/v1/scheduler-config/balance-leader-scheduler/config",
              "body":"\\u001b[2J","status":200,"intact":true,
-             "changes":[{"field":"batch","before":4,"after":null}]}
+             "changes":[{"field":"batch","before":4,"after":null},
+                        {"field":"roles","before":["a"],"after":["a","b"]}]}
             """;
 
     @AutoClose private final PdServer pd = PdServer.start();
@@ -43,6 +44,7 @@ class AuditTest {
         pd.on(AUDIT + "1&before=1235", 200, "[" + RECORD + "]");
         String out = run("audit show 1234").out();
         assertTrue(out.contains("batch: 4 -> null"), out);
+        assertTrue(out.contains("roles: +\"b\""), out);
         assertFalse(out.contains("\033"));
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -150,9 +151,22 @@ public final class AuditCommand {
 
     private static String change(Object change) {
         String field = Json.text(change, "field");
-        return (field.isEmpty() ? "" : field + ": ")
-                + Json.compact(Json.field(change, "before"))
-                + " -> "
-                + Json.compact(Json.field(change, "after"));
+        String head = field.isEmpty() ? "" : field + ": ";
+        Object before = Json.field(change, "before");
+        Object after = Json.field(change, "after");
+        if (before instanceof List<?> old
+                && after instanceof List<?> now
+                && old.size() != now.size()) {
+            return head
+                    + Stream.concat(missing("-", old, now), missing("+", now, old))
+                            .collect(Collectors.joining(" "));
+        }
+        return head + Json.compact(before) + " -> " + Json.compact(after);
+    }
+
+    private static Stream<String> missing(String sign, List<?> items, List<?> others) {
+        return items.stream()
+                .filter(item -> !others.contains(item))
+                .map(item -> sign + Json.compact(item));
     }
 }
