@@ -64,6 +64,13 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-member</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-raft</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

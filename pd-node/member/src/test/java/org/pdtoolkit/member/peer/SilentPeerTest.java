@@ -225,7 +225,8 @@ class SilentPeerTest {
                 null);
         InetAddress address = InetAddress.getByName(host);
         try (ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 1, address)) {
-            CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> answerOnce(server));
+            CompletableFuture<Boolean> greeted =
+                    CompletableFuture.supplyAsync(() -> answerOnce(server));
             URI url = URI.create("https://" + host + ":" + server.getLocalPort());
             Hello hello = new Hello(Stream.SNAPSHOT, TestPeer.CLUSTER, 0, 1, 2, 100, List.of());
             try (PeerCall call = PeerCall.connect(url, tls.getSocketFactory(), 10_000)) {
@@ -237,17 +238,19 @@ class SilentPeerTest {
                     assertTrue(refused.getMessage().contains(host), refused.getMessage());
                 }
             }
-            greeted.join();
+            assertEquals(host.equals("127.0.0.1"), greeted.join());
         }
     }
 
-    private static void answerOnce(ServerSocket server) {
+    /** Whether it was greeted. A refusal reaches it as an alert or as a broken pipe. */
+    private static boolean answerOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().readNBytes(PeerFrame.PREFACE.length);
             socket.getOutputStream()
                     .write(RawPeer.frame(Type.WELCOME, out -> out.writeByte(0).writeInt(1)));
+            return true;
         } catch (IOException hungUp) {
-            assertTrue(hungUp instanceof SSLException, hungUp.toString());
+            return false;
         }
     }
 }
