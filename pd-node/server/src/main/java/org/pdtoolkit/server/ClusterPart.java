@@ -67,7 +67,6 @@ import org.pdtoolkit.wire.metapb.Store;
 /** Stores and regions, as they run on the PD leader. */
 final class ClusterPart implements Part {
     private static final int TICK_MILLIS = 10;
-    private static final int IDLE_TICK_MILLIS = 100;
     private static final int MODE_TICK_MILLIS = 500;
     private static final int RESOLVED_MILLIS = 1_000;
     private static final int UPKEEP_MILLIS = 1_000;
@@ -274,7 +273,6 @@ final class ClusterPart implements Part {
     @Override
     public void start() {
         disk.start(cluster::restore);
-        node.threads().regions().every(this::tickMillis, cluster::tick);
         node.threads().regions().every(MODE_TICK_MILLIS, replication::tick);
         every(StoreStreams.KEEP_ALIVE_MILLIS, streams::keepAlive);
         every(SyncCalls.KEEP_ALIVE_MILLIS, followers::keepAlive);
@@ -293,11 +291,6 @@ final class ClusterPart implements Part {
             warm = true;
             WarmUp.start(() -> stopped);
         }
-    }
-
-    /** Elsewhere than on the PD leader of a cluster with stores there is nothing to do. */
-    private int tickMillis() {
-        return cluster.isRunning() ? TICK_MILLIS : IDLE_TICK_MILLIS;
     }
 
     private void every(long millis, Runnable task) {
@@ -328,9 +321,13 @@ final class ClusterPart implements Part {
     }
 
     private final class Listener implements ClusterListener {
+        /** Only the PD leader of a cluster with stores has anything to wake up for. */
+        private Runnable stopTicks = () -> {};
+
         @Override
         public void begun(Scheduling scheduling) {
             metrics.begun(scheduling);
+            stopTicks = node.threads().regions().every(TICK_MILLIS, cluster::tick);
         }
 
         @Override
@@ -369,6 +366,7 @@ final class ClusterPart implements Part {
 
         @Override
         public void ended() {
+            stopTicks.run();
             stores.forget();
             timestamps.forget();
             followers.stop();

@@ -2,11 +2,11 @@ package org.pdtoolkit.server;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -42,26 +42,20 @@ final class OwnerThread implements Executor, AutoCloseable {
         }
     }
 
-    /** Runs a task again and again; late runs are lost, not made up for in a burst. */
-    void every(int millis, Runnable task) {
-        thread.scheduleWithFixedDelay(guarded(task), millis, millis, TimeUnit.MILLISECONDS);
-    }
-
-    /** The same, with a pause that is asked for after each run. */
-    void every(IntSupplier millis, Runnable task) {
-        Runnable guarded = guarded(task);
+    /**
+     * Runs a task again and again; late runs are lost, not made up for in a burst.
+     *
+     * @return ends the repetition
+     */
+    Runnable every(int millis, Runnable task) {
         try {
-            thread.schedule(
-                    () -> {
-                        if (!thread.isShutdown()) {
-                            guarded.run();
-                            every(millis, task);
-                        }
-                    },
-                    millis.getAsInt(),
-                    TimeUnit.MILLISECONDS);
+            Future<?> repeated =
+                    thread.scheduleWithFixedDelay(
+                            guarded(task), millis, millis, TimeUnit.MILLISECONDS);
+            return () -> repeated.cancel(false);
         } catch (RejectedExecutionException e) {
             LOG.debug("thread {} has stopped", name);
+            return () -> {};
         }
     }
 

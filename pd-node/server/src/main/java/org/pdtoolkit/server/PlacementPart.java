@@ -30,6 +30,7 @@ import org.pdtoolkit.server.pd.grpc.AllocatorCalls;
 import org.pdtoolkit.server.pd.grpc.AllocatorClient;
 import org.pdtoolkit.server.pd.grpc.BootstrapCalls;
 import org.pdtoolkit.server.pd.grpc.IdCalls;
+import org.pdtoolkit.server.pd.grpc.LeaderChange;
 import org.pdtoolkit.server.pd.grpc.MemberCalls;
 import org.pdtoolkit.server.pd.grpc.MetaStorageService;
 import org.pdtoolkit.server.pd.grpc.PdCalls;
@@ -50,11 +51,14 @@ import org.pdtoolkit.wire.pdpb.Member;
 final class PlacementPart implements Part {
     private static final Logger LOG = LogManager.getLogger(PlacementPart.class);
 
-    /** What it costs an idle node is the price of waking up. */
-    private static final int TICK_MILLIS = 25;
+    /**
+     * What it costs an idle node is the price of waking up. Elections do not wait for a tick, and
+     * the fence tells a leader at each call what it still may do.
+     */
+    private static final int TICK_MILLIS = 50;
 
-    /** A leader has less to notice in time: what it still may do, the fence tells at each call. */
-    private static final int LEADING_TICK_MILLIS = 50;
+    /** The allocators of datacentres are moved by ticks. */
+    private static final int LOCAL_TSO_TICK_MILLIS = 25;
 
     private static final int STEP_DOWN_SECONDS = 2;
 
@@ -79,6 +83,7 @@ final class PlacementPart implements Part {
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
     private final PlacementDriver driver;
+    private final LeaderChange change;
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics figures;
     private final MemberClient memberClient;
@@ -91,6 +96,7 @@ final class PlacementPart implements Part {
         settings = settings(node.config(), node.runtime());
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
         driver = driver(node.runtime());
+        change = new LeaderChange(driver, node.threads().timer());
         memberClient = new MemberClient(node.tls());
         node.runtime().incarnation(driver::clusterId);
         counters.register(node.metrics());
@@ -167,8 +173,8 @@ final class PlacementPart implements Part {
     @Override
     public List<PdCalls> calls() {
         return List.of(
-                new MemberCalls(driver, driver),
-                new TsoCalls(driver, driver, driver, node.threads().timer(), counters),
+                new MemberCalls(driver, driver, change),
+                new TsoCalls(driver, driver, driver, change, node.threads().timer(), counters),
                 new AllocatorCalls(driver, driver),
                 new IdCalls(driver),
                 new BootstrapCalls(driver, () -> MAX_REPLICAS));
@@ -186,13 +192,15 @@ final class PlacementPart implements Part {
     @Override
     public void start() {
         driver.start();
-        node.threads().cluster().every(this::tickMillis, driver::tick);
+        int millis = node.config().localTso() ? LOCAL_TSO_TICK_MILLIS : TICK_MILLIS;
+        node.threads().cluster().every(millis, this::tick);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
         Understudy.start(settings);
     }
 
-    private int tickMillis() {
-        return driver.promoted() && !node.config().localTso() ? LEADING_TICK_MILLIS : TICK_MILLIS;
+    private void tick() {
+        driver.tick();
+        change.poll();
     }
 
     /** Gives up the PD leadership. */
@@ -222,6 +230,7 @@ final class PlacementPart implements Part {
     }
 
     private void onEvent(PlacementEvent event) {
+        change.poll();
         figures.count(event);
         String text = event.text();
         if (event.memberId() != 0) {

@@ -224,11 +224,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         listener.ended();
     }
 
-    /** Whether {@link #tick} has anything to do. Owner thread. */
-    public boolean isRunning() {
-        return scheduling != null;
-    }
-
     /** Does what is due. Owner thread, every 10 ms or so while it runs. */
     public void tick() {
         if (scheduling == null) {

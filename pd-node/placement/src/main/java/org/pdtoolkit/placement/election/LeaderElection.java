@@ -276,10 +276,11 @@ public final class LeaderElection {
     private void follow(long holder, long revision) {
         state = State.FOLLOWING;
         pauseUntilNanos = time.monotonicNanos() + RETRY_NANOS;
-        if (knownLeaderId != holder && holder != 0) {
+        boolean news = knownLeaderId != holder && holder != 0;
+        knownLeaderId = holder;
+        if (news) {
             events.accept(new PlacementEvent.LeaderFound(holder, revision));
         }
-        knownLeaderId = holder;
     }
 
     private void followNobody() {

@@ -8,7 +8,6 @@ import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.pdpb.GetClusterInfoRequest;
 import org.pdtoolkit.wire.pdpb.GetClusterInfoResponse;
-import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.ServiceMode;
@@ -20,22 +19,27 @@ public final class MemberCalls implements PdCalls {
 
     private final PdLeadership leadership;
     private final PdDatacentres datacentres;
+    private final LeaderChange change;
 
     /** Who was seen to serve each datacentre last. */
     private final Map<String, Member> servedBy = new ConcurrentHashMap<>();
 
-    public MemberCalls(PdLeadership leadership, PdDatacentres datacentres) {
+    public MemberCalls(PdLeadership leadership, PdDatacentres datacentres, LeaderChange change) {
         this.leadership = leadership;
         this.datacentres = datacentres;
+        this.change = change;
     }
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unary(PDGrpc.getGetMembersMethod(), Access.ANY_MEMBER, this::members)
+        table.unaryLater(
+                        PDGrpc.getGetMembersMethod(),
+                        Access.ANY_MEMBER,
+                        request -> change.over().thenApply(over -> members()))
                 .unary(PDGrpc.getGetClusterInfoMethod(), Access.ANY_MEMBER, MemberCalls::modes);
     }
 
-    private GetMembersResponse members(GetMembersRequest request) {
+    private GetMembersResponse members() {
         GetMembersResponse.Builder response = GetMembersResponse.newBuilder();
         leadership.members().forEach(member -> response.addMembers(message(member)));
         // In its first moments a leader has not told its client URLs: clients would give up on it.

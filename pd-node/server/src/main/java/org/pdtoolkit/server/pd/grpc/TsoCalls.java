@@ -18,6 +18,7 @@ public final class TsoCalls implements PdCalls {
     private final PdCluster cluster;
     private final PdTimestamps timestamps;
     private final PdDatacentres datacentres;
+    private final LeaderChange change;
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
     private final Headers headers = new Headers();
@@ -30,11 +31,13 @@ public final class TsoCalls implements PdCalls {
             PdCluster cluster,
             PdTimestamps timestamps,
             PdDatacentres datacentres,
+            LeaderChange change,
             ScheduledExecutorService timer,
             TsoCounters counters) {
         this.cluster = cluster;
         this.timestamps = timestamps;
         this.datacentres = datacentres;
+        this.change = change;
         this.timer = timer;
         this.counters = counters;
     }
@@ -57,6 +60,7 @@ public final class TsoCalls implements PdCalls {
                 cluster,
                 timestamps,
                 datacentres,
+                change,
                 headers,
                 timer,
                 counters,

@@ -44,6 +44,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private final PdCluster cluster;
     private final PdTimestamps timestamps;
     private final PdDatacentres datacentres;
+    private final LeaderChange change;
     private final Headers headers;
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
@@ -65,6 +66,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             PdCluster cluster,
             PdTimestamps timestamps,
             PdDatacentres datacentres,
+            LeaderChange change,
             Headers headers,
             ScheduledExecutorService timer,
             TsoCounters counters,
@@ -73,6 +75,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         this.cluster = cluster;
         this.timestamps = timestamps;
         this.datacentres = datacentres;
+        this.change = change;
         this.headers = headers;
         this.timer = timer;
         this.counters = counters;
@@ -255,6 +258,14 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                     counters.retried();
                     waiting = true;
                     retryLater(request);
+                    return;
+                }
+            }
+            case NOT_LEADER, NOT_LEADER_ANYMORE -> {
+                // The next leader may be this member, whom the others already name.
+                if (tries++ == 0) {
+                    waiting = true;
+                    var unused = change.over().thenRun(() -> retry(request));
                     return;
                 }
             }

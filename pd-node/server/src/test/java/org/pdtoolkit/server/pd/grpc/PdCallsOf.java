@@ -14,13 +14,22 @@ final class PdCallsOf {
             long memberId,
             ScheduledExecutorService timer,
             TsoCounters counters) {
+        return services(placement, memberId, timer, counters, new LeaderChange(placement, timer));
+    }
+
+    static PdServices services(
+            ScriptedPlacement placement,
+            long memberId,
+            ScheduledExecutorService timer,
+            TsoCounters counters,
+            LeaderChange change) {
         return new PdServices(
                 placement,
                 placement,
                 memberId,
                 List.of(
-                        new MemberCalls(placement, placement),
-                        new TsoCalls(placement, placement, placement, timer, counters),
+                        new MemberCalls(placement, placement, change),
+                        new TsoCalls(placement, placement, placement, change, timer, counters),
                         new AllocatorCalls(placement, placement),
                         new IdCalls(placement),
                         new BootstrapCalls(placement, () -> 3)),
