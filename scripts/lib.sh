@@ -220,40 +220,32 @@ wait_gone() {
     return 1
 }
 
-# Makes the class-data archives of two distributions from the classes that a short run of a real node
+# Makes the class-data archives of two distributions from the classes that a short run of a real cluster
 # and a real pdctl loads: make_archives NODE_DIST CTL_DIST. An archive only makes starting faster;
 # without one, everything works.
 make_archives() {
-    local node=$1 ctl=$2 port attempt pid deadline
+    local node=$1 ctl=$2 port attempt pid pids=() leader
     local work="$node/training"
     find_java "${0##*/}"
     rm -rf "$work" "$node"/pd-node.jsa* "$ctl"/pdctl.jsa*
     mkdir -p "$work"
     for ((attempt = 0; attempt < 20; attempt++)); do
         port=$((20000 + RANDOM % 10000))
-        if ! port_is_taken "$port" && ! port_is_taken $((port + 1)); then
-            break
-        fi
+        port_is_taken "$port" || port_is_taken $((port + 1)) ||
+            port_is_taken $((port + 2)) || port_is_taken $((port + 3)) || break
     done
     find_class_path "$node" && date_jars || return 1
     PD_NODE_JAVA_OPTS='-XX:+UseParallelGC -Xmx256m' find_node_flags "$node"
+    start_trainee "$work" "$port" 1
     if ((java_major >= 24)); then
         jvm_flags+=(-XX:AOTMode=record "-XX:AOTConfiguration=$work/pd-node.classes")
     else
         jvm_flags+=(-Xshare:off "-XX:DumpLoadedClassList=$work/pd-node.classes")
     fi
-    "$java" "${jvm_flags[@]}" -cp "$class_path" "$node_main" \
-        --name training --data-dir "$work/data" \
-        --client-urls "http://127.0.0.1:$port" --peer-urls "http://127.0.0.1:$((port + 1))" \
-        >"$work/log" 2>&1 &
-    pid=$!
-    status=000
-    # Busy machines need long, and would need the archive most.
-    deadline=$((SECONDS + 120))
-    while ((SECONDS < deadline)) && kill -0 "$pid" 2>/dev/null; do
-        http_status "$port" /pd/api/v1/leader
-        [[ $status == 200 ]] && break
-        sleep 0.1
+    start_trainee "$work" "$port" 0
+    # So the first change of leaders finds its classes ready, on either side.
+    for leader in pd0 pd1 pd0; do
+        lead_training "$port" "$leader" || break
     done
     http_status "$port" /metrics
     if ((java_major >= 24)); then
@@ -264,11 +256,9 @@ make_archives() {
         find_ctl_flags "$ctl"
         list_ctl_classes "$work" "http://127.0.0.1:$port"
     fi
-    kill -TERM "$pid" 2>/dev/null || true
-    if ! wait_gone "$pid" 60; then
-        kill -KILL "$pid" 2>/dev/null || true
-    fi
-    wait "$pid" 2>/dev/null || true
+    kill -TERM "${pids[1]}" 2>/dev/null || true
+    wait_gone "${pids[1]}" 60 || true
+    { kill -KILL "${pids[@]}" || true; wait "${pids[@]}" || true; } 2>/dev/null
     dump_archive "$work" "$ctl/pdctl.jsa" "${jvm_flags[@]}" &
     pid=$!
     # G1 writes the objects of the start down too; every collector can read them.
@@ -285,6 +275,28 @@ make_archives() {
     else
         return 1
     fi
+}
+
+# Starts member 0 or 1 of the training cluster and adds it to pids: start_trainee WORK FIRST_PORT NUMBER.
+start_trainee() {
+    local host=http://127.0.0.1 own=$(($2 + 2 * $3))
+    "$java" "${jvm_flags[@]}" -cp "$class_path" "$node_main" --name "pd$3" --data-dir "$1/data$3" \
+        --client-urls "$host:$own" --peer-urls "$host:$((own + 1))" \
+        --initial-cluster "pd0=$host:$(($2 + 1)),pd1=$host:$(($2 + 3))" >"$1/log$3" 2>&1 &
+    pids+=("$!")
+}
+
+# Makes a member leader of the training cluster: lead_training PORT NAME.
+lead_training() {
+    # Busy machines need long, and would need the archive most.
+    local deadline=$((SECONDS + 120))
+    until [[ $(http_page "$1" /pd/api/v1/leader) == *"\"$2\""* ]]; do
+        ((SECONDS < deadline)) && kill -0 "${pids[0]}" && kill -0 "${pids[1]}" || return 1
+        http_post "$1" "/pd/api/v1/leader/transfer/$2" ''
+        sleep 0.1
+    done 2>/dev/null
+    # A follower turns to a new leader for its regions within a second.
+    [[ $2 == pd0 ]] || sleep 1.5
 }
 
 # Writes the archive of the classes that WORK lists, and notes what it is good for:
