@@ -59,7 +59,10 @@
     <test.excluded.groups>long</test.excluded.groups>
     <!-- Processes that share the test classes of a module. -->
     <test.forks>1</test.forks>
-    <test.jvm.arguments>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.arguments>
+    <test.jvm.brief>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
+    <test.jvm.arguments>${test.jvm.brief}</test.jvm.arguments>
+    <!-- For modules whose tests compute for long enough to gain from the JVM's second compiler. -->
+    <test.jvm.computing>-XX:+UseSerialGC -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Dpd.verify=true</test.jvm.computing>
   </properties>
 
   <dependencyManagement>
@@ -403,6 +406,7 @@
       </activation>
       <properties>
         <test.excluded.groups>long,slow</test.excluded.groups>
+        <test.jvm.computing>${test.jvm.brief}</test.jvm.computing>
       </properties>
     </profile>
     <profile>

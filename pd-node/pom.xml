@@ -22,6 +22,7 @@
     <module>member</module>
     <module>schedule</module>
     <module>placement</module>
+    <module>sim</module>
     <module>wire</module>
     <module>server</module>
     <module>tests</module>

@@ -15,6 +15,10 @@
   <name>storage-h2</name>
   <description>Storage backend on the MVStore of H2.</description>
 
+  <properties>
+    <test.jvm.arguments>${test.jvm.computing}</test.jvm.arguments>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>

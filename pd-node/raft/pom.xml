@@ -31,7 +31,7 @@
 
   <build>
     <plugins>
-      <!-- org.pdtoolkit.mutation, for pd-tests. -->
+      <!-- org.pdtoolkit.mutation, for pd-schedule and pd-sim. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

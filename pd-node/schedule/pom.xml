@@ -15,6 +15,10 @@
   <name>pd-schedule</name>
   <description>Where regions and their peers belong: heartbeats and ticks in, operators and reasons out.</description>
 
+  <properties>
+    <test.jvm.arguments>${test.jvm.computing}</test.jvm.arguments>
+  </properties>
+
   <dependencies>
     <!-- Only its byte type is used. -->
     <dependency>

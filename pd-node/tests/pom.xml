@@ -28,6 +28,11 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-sim</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-file</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -71,13 +76,6 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-raft</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
@@ -106,7 +104,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- So the simulations come first: they take longest, and leave no core idle. -->
+          <!-- So the tests of whole clusters come first: they take longest. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
@@ -180,7 +178,6 @@
                 <configuration>
                   <includes>
                     <include>**/architecture/*Test.java</include>
-                    <include>**/check/*Test.java</include>
                     <include>**/docs/*Test.java</include>
                   </includes>
                 </configuration>

@@ -1,8 +1,6 @@
 package org.pdtoolkit.tests.bench;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,6 +188,7 @@ public final class FailoverBench {
         awaitTimestamps(200);
         long until = System.nanoTime();
         leader.start();
+        cluster.awaitAll(PATIENCE);
         cluster.awaitLeader(PATIENCE);
         String url = cluster.clientUrl(leader.name());
         LocalCluster.await(
@@ -237,15 +236,7 @@ public final class FailoverBench {
         int from = cluster.nodes().indexOf(cluster.node(leader));
         String target = cluster.nodes().get((from + 1) % cluster.nodes().size()).name();
         long begun = System.nanoTime();
-        // Refused while the target, just restarted, has not answered its leader yet.
-        LocalCluster.await(
-                "an accepted transfer to " + target,
-                PATIENCE,
-                () -> post(cluster.clientUrl(leader) + "/pd/api/v1/leader/transfer/" + target));
-        LocalCluster.await(
-                "transfer to " + target,
-                PATIENCE,
-                () -> cluster.leader().filter(target::equals).isPresent());
+        cluster.transferLeader(target, PATIENCE);
         awaitTimestamps(200);
         long until = System.nanoTime();
         progress("transfer", round, begun, until);
@@ -259,17 +250,6 @@ public final class FailoverBench {
                 what,
                 round + 1,
                 (until - from) / 1_000_000);
-    }
-
-    private static boolean post(String url) {
-        try {
-            HttpURLConnection connection =
-                    (HttpURLConnection) URI.create(url).toURL().openConnection();
-            connection.setRequestMethod("POST");
-            return connection.getResponseCode() == 200;
-        } catch (IOException e) {
-            throw new IllegalStateException(url + ": " + e, e);
-        }
     }
 
     /** Waits until every client has that many more answers. */

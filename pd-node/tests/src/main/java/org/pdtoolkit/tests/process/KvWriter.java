@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.pdtoolkit.wire.meta_storagepb.GetRequest;
 import org.pdtoolkit.wire.meta_storagepb.GetResponse;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
@@ -20,6 +19,7 @@ public final class KvWriter implements AutoCloseable {
     private static final AtomicInteger WRITERS = new AtomicInteger();
     private static final int CALL_MILLIS = 1_000;
     private static final long PAUSE_NANOS = 2_000_000;
+    private static final long RETRY_NANOS = 20_000_000;
 
     private final PdEndpoints endpoints;
 
@@ -42,13 +42,14 @@ public final class KvWriter implements AutoCloseable {
     }
 
     private void run() {
+        Optional<String> leader = Optional.empty();
         while (running) {
             int number = ++attempts;
-            Optional<String> leader = endpoints.leaderUrl();
-            if (leader.isPresent() && put(leader.get(), number)) {
+            leader = leader.or(endpoints::leaderUrl).filter(url -> put(url, number));
+            if (leader.isPresent()) {
                 acknowledged.add(number);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            endpoints.pause(leader.isPresent() ? PAUSE_NANOS : RETRY_NANOS);
         }
     }
 

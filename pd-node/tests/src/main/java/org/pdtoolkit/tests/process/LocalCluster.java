@@ -1,5 +1,8 @@
 package org.pdtoolkit.tests.process;
 
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,6 +174,38 @@ public final class LocalCluster implements AutoCloseable {
                     return found.get() != null;
                 });
         return found.get();
+    }
+
+    /** Moves the leadership to the member of that name, and waits until it serves. */
+    public void transferLeader(String target, Duration patience) {
+        String path = "/pd/api/v1/leader/transfer/" + target;
+        // Refused while the target, just restarted, has not answered its leader yet.
+        await(
+                "accepted transfer to " + target,
+                patience,
+                () -> post(clientUrl(awaitLeader(patience)) + path));
+        await("transfer to " + target, patience, () -> leader().filter(target::equals).isPresent());
+    }
+
+    private static boolean post(String url) {
+        try {
+            HttpURLConnection connection =
+                    (HttpURLConnection) URI.create(url).toURL().openConnection();
+            connection.setRequestMethod("POST");
+            return connection.getResponseCode() == 200;
+        } catch (IOException e) {
+            throw new IllegalStateException(url + ": " + e, e);
+        }
+    }
+
+    /** Waits until every member answers. */
+    public void awaitAll(Duration patience) {
+        clientUrls.forEach(
+                url ->
+                        endpoints.awaitStart(
+                                "answer of " + url,
+                                patience,
+                                () -> endpoints.members(url).isPresent()));
     }
 
     /** Polls {@code condition}; fails with the name of what was awaited. */

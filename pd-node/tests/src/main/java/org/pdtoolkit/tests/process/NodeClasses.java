@@ -2,7 +2,8 @@ package org.pdtoolkit.tests.process;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -11,9 +12,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The class path of nodes, and an archive of their classes, with which a start costs a third of the
@@ -24,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeClasses {
     static final String MAIN = "org.pdtoolkit.server.Main";
-    private static final int START_SECONDS = 60;
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Path FOLDER = Path.of("target", "classes-of-nodes").toAbsolutePath();
     private static final List<String> FLAGS = flags(List.of(), FOLDER);
 
@@ -41,38 +44,56 @@ public final class NodeClasses {
     }
 
     private static List<String> flags(List<String> first, Path folder) {
-        List<String> all = new ArrayList<>(first);
-        all.addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
-        List<String> plain = List.of("-cp", String.join(File.pathSeparator, all));
-        List<String> jars = new ArrayList<>();
-        for (String entry : all) {
-            if (entry.endsWith(".jar")) {
-                jars.add(entry);
-            } else if (!Path.of(entry).toAbsolutePath().startsWith(Path.of("").toAbsolutePath())) {
-                return plain;
+        List<String> all = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+        List<String> jars = ofProduct();
+        if (all.stream().anyMatch(entry -> entry.contains("pd-server-")) && !jars.isEmpty()) {
+            try {
+                return List.of(
+                        "-Xlog:cds*=off",
+                        "-XX:SharedArchiveFile=" + archive(first, jars, folder),
+                        "-cp",
+                        classPath(first, jars));
+            } catch (IOException | IllegalStateException e) {
+                System.err.println("nodes start without an archive of their classes: " + e);
             }
         }
-        String classPath = String.join(File.pathSeparator, jars);
-        try {
-            Path archive = archive(folder, classPath, jars);
-            return Files.exists(archive)
-                    ? List.of(
-                            "-Xlog:cds*=off", "-XX:SharedArchiveFile=" + archive, "-cp", classPath)
-                    : plain;
-        } catch (IOException e) {
-            return plain;
-        }
+        return List.of("-cp", classPath(first, all));
     }
 
-    /** The first of two test processes makes it, the other one waits. */
-    private static Path archive(Path folder, String classPath, List<String> jars)
-            throws IOException {
-        long version = classPath.hashCode();
-        for (String jar : jars) {
-            version = 31 * version + new File(jar).lastModified();
+    /** The jars that users get, the project's own first. */
+    private static List<String> ofProduct() {
+        Path lib;
+        try {
+            URI tests =
+                    NodeClasses.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+            lib = Path.of(tests).resolve("../../../server/target/dist/lib").normalize();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
         }
-        Files.createDirectories(folder);
-        Path archive = folder.resolve(Long.toHexString(version) + ".jsa");
+        File[] jars = lib.toFile().listFiles();
+        return jars == null
+                ? List.of()
+                : Stream.of(jars)
+                        .sorted()
+                        .sorted(Comparator.comparing(jar -> !jar.getName().startsWith("pd-")))
+                        .map(File::getPath)
+                        .toList();
+    }
+
+    private static String classPath(List<String> first, List<String> rest) {
+        return Stream.concat(first.stream(), rest.stream())
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** The first test process makes it, the others wait. */
+    private static Path archive(List<String> first, List<String> product, Path folder)
+            throws IOException {
+        long version = 0;
+        for (String jar : product) {
+            version = 31 * version + new File(jar).lastModified() + jar.hashCode();
+        }
+        Path list = Files.createDirectories(FOLDER).resolve(Long.toHexString(version) + ".classes");
+        Path archive = Files.createDirectories(folder).resolve(Long.toHexString(version) + ".jsa");
         try (FileChannel file =
                         FileChannel.open(
                                 folder.resolve("lock"),
@@ -80,80 +101,74 @@ public final class NodeClasses {
                                 StandardOpenOption.WRITE);
                 FileLock lock = file.lock()) {
             if (lock.isValid() && !Files.exists(archive)) {
-                train(folder, classPath, archive);
+                if (!Files.exists(list)) {
+                    Files.write(list, train(classPath(List.of(), product), folder));
+                }
+                dump(classPath(first, product), list, archive);
             }
         }
         return archive;
     }
 
-    /** A node that leads and was asked something has loaded most of what others will need. */
-    private static void train(Path folder, String classPath, Path archive) throws IOException {
-        Path fresh = folder.resolve("fresh.jsa");
-        Path log = folder.resolve("log");
-        int port = Ports.free(2);
-        List<String> command =
-                new ArrayList<>(
-                        Arrays.asList(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-Xmx256m",
-                                "-XX:ArchiveClassesAtExit=" + fresh,
+    /** Members that have led, followed and answered have loaded most of what others will need. */
+    private static List<String> train(String classPath, Path folder) throws IOException {
+        Path work = Files.createTempDirectory(folder, "training");
+        Function<String, List<String>> recording =
+                name ->
+                        List.of(
+                                "-XX:DumpLoadedClassList=" + work.resolve(name + ".classes"),
                                 "-cp",
-                                classPath,
-                                MAIN,
-                                "--name=training",
-                                "--data-dir=" + Files.createTempDirectory(folder, "data"),
-                                "--client-urls=http://127.0.0.1:" + port,
-                                "--peer-urls=http://127.0.0.1:" + (port + 1)));
-        Process node =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
-        try {
-            LocalCluster.await(
-                    "training node",
-                    Duration.ofSeconds(START_SECONDS),
-                    () -> !node.isAlive() || leads(log));
-            if (node.isAlive()) {
-                ask("http://127.0.0.1:" + port);
+                                classPath);
+        try (LocalCluster cluster =
+                new LocalCluster(List.of("file", "h2"), work, List.of(), recording)) {
+            cluster.start();
+            cluster.awaitLeader(PATIENCE);
+            try (KvWriter writer = new KvWriter(cluster.endpoints()).start();
+                    TsoClient client = new TsoClient(cluster.endpoints(), 0).start()) {
+                for (NodeProcess node : cluster.nodes()) {
+                    cluster.transferLeader(node.name(), PATIENCE);
+                }
+                LocalCluster.await(
+                        "answers",
+                        PATIENCE,
+                        () -> writer.acknowledged() > 100 && client.answered() > 0);
             }
-            node.destroy();
-            if (node.waitFor(START_SECONDS, TimeUnit.SECONDS) && Files.exists(fresh)) {
-                Files.move(fresh, archive, StandardCopyOption.ATOMIC_MOVE);
-            }
-        } catch (IllegalStateException e) {
-            // A machine that is too busy for this runs the tests without an archive.
-            Files.writeString(log, "\n" + e, StandardOpenOption.APPEND);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            node.destroyForcibly();
+            cluster.nodes().forEach(NodeProcess::stop);
         }
+        List<String> verify = List.of("storage", "verify", work.resolve("pd2/data").toString());
+        try (NodeProcess tool =
+                new NodeProcess("tool", verify, work.resolve("log"), recording.apply("tool"))) {
+            tool.start();
+            tool.await((int) PATIENCE.toSeconds());
+        }
+        List<String> lines = new ArrayList<>();
+        for (String name : List.of("pd1", "pd2", "tool")) {
+            lines.addAll(Files.readAllLines(work.resolve(name + ".classes")));
+        }
+        // Newer JVMs number the classes, each from 0.
+        return lines.stream()
+                .filter(line -> !line.contains(" source: "))
+                .map(line -> line.split(" id: ", 2)[0])
+                .distinct()
+                .toList();
     }
 
-    private static void ask(String url) {
-        PdEndpoints endpoints = new PdEndpoints(List.of(url));
-        KvWriter writer = new KvWriter(endpoints).start();
-        TsoClient client = new TsoClient(endpoints, 0).start();
-        try {
-            LocalCluster.await(
-                    "answers of the training node",
-                    Duration.ofSeconds(START_SECONDS),
-                    () -> writer.acknowledged() > 0 && client.answered() > 0);
-        } finally {
-            client.close();
-            writer.close();
-            endpoints.close();
+    private static void dump(String classPath, Path list, Path archive) throws IOException {
+        Path fresh = archive.resolveSibling("fresh.jsa");
+        List<String> flags =
+                List.of(
+                        "-Xshare:dump",
+                        "-XX:SharedClassListFile=" + list,
+                        "-XX:SharedArchiveFile=" + fresh,
+                        "-cp",
+                        classPath);
+        try (NodeProcess jvm =
+                new NodeProcess("dump", List.of(), archive.resolveSibling("log"), flags)) {
+            jvm.start();
+            if (jvm.await((int) PATIENCE.toSeconds()) != 0) {
+                throw new IOException(jvm.output());
+            }
         }
-    }
-
-    private static boolean leads(Path log) {
-        try {
-            return Files.readString(log).contains("serving as pd leader");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Files.move(fresh, archive, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One pd-node as a process of its own, on the class path of this one.
+ * One pd-node as a process of its own, with the classes of {@link NodeClasses}.
  *
  * <p>Thread: one at a time.
  */
@@ -71,7 +71,9 @@ public final class NodeProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
-        command.addAll(NodeClasses.flags());
+        if (!jvmFlags.contains("-cp")) {
+            command.addAll(NodeClasses.flags());
+        }
         command.addAll(jvmFlags);
         command.add(NodeClasses.MAIN);
         command.addAll(arguments);

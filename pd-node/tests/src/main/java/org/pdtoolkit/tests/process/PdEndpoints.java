@@ -3,11 +3,14 @@ package org.pdtoolkit.tests.process;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -15,9 +18,12 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 /** Plain gRPC connections to the members, and who leads. Thread: any. */
 public final class PdEndpoints implements AutoCloseable {
     private static final int CALL_MILLIS = 500;
+    private static final long TRICKLE_NANOS = 50_000_000;
 
     private final List<String> urls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+    private volatile boolean starting;
 
     public PdEndpoints(List<String> urls) {
         this.urls = List.copyOf(urls);
@@ -76,6 +82,21 @@ public final class PdEndpoints implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** Waits for a process that starts. Load only trickles meanwhile: the start needs the cores. */
+    public void awaitStart(String what, Duration patience, BooleanSupplier started) {
+        starting = true;
+        try {
+            LocalCluster.await(what, patience, started);
+        } finally {
+            starting = false;
+        }
+    }
+
+    /** The pause between two requests of a load. */
+    public void pause(long nanos) {
+        LockSupport.parkNanos(starting ? TRICKLE_NANOS : nanos);
     }
 
     public long clusterId() {

@@ -8,7 +8,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -23,7 +22,7 @@ public final class TsoClient implements AutoCloseable {
     private static final int LOGICAL_BITS = 18;
     private static final int COUNT_MAX = 64;
     private static final int ANSWER_MILLIS = 1_000;
-    private static final long RETRY_NANOS = 5_000_000;
+    private static final long RETRY_NANOS = 20_000_000;
 
     /** Without it, client and leader keep a core busy that the others need to come back. */
     private static final long PAUSE_NANOS = 1_000_000;
@@ -82,17 +81,22 @@ public final class TsoClient implements AutoCloseable {
         return history;
     }
 
+    /** As PD's client does: after a stream that worked it looks for the leader without a pause. */
     private void run() {
+        long cluster = 0;
         while (running) {
             Optional<String> leader =
                     datacentre.isEmpty()
                             ? endpoints.leaderUrl()
                             : endpoints.allocatorUrl(datacentre);
-            long cluster = endpoints.clusterId();
+            cluster = cluster == 0 ? endpoints.clusterId() : cluster;
+            int before = answered;
             if (leader.isPresent() && cluster != 0) {
                 useStream(leader.get(), cluster);
             }
-            LockSupport.parkNanos(RETRY_NANOS);
+            if (answered == before) {
+                endpoints.pause(RETRY_NANOS);
+            }
         }
     }
 
@@ -121,7 +125,7 @@ public final class TsoClient implements AutoCloseable {
                     break;
                 }
                 record(answer.response(), count, start, end);
-                LockSupport.parkNanos(PAUSE_NANOS);
+                endpoints.pause(PAUSE_NANOS);
             }
         } catch (InterruptedException e) {
             running = false;

@@ -98,9 +98,7 @@ class ClusterProcessTest {
         cluster.awaitLeader(PATIENCE);
         assertEquals(List.of(), writer.lost());
         third.start();
-        String url = cluster.clientUrl(third.name());
-        LocalCluster.await(
-                third.name() + " up", PATIENCE, () -> cluster.endpoints().members(url).isPresent());
+        cluster.awaitAll(PATIENCE);
     }
 
     private static int snapshots(NodeProcess node) {

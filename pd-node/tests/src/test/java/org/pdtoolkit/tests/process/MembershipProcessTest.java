@@ -120,8 +120,17 @@ class MembershipProcessTest {
         awaitLoad("three members");
     }
 
+    private void start(NodeProcess node) {
+        node.start();
+        String url = clientUrl(node.name());
+        endpoints.awaitStart(
+                "start of " + node.name(),
+                PATIENCE,
+                () -> !node.isAlive() || endpoints.members(url).isPresent());
+    }
+
     private void join(String name) {
-        node(name, "h2", "--join=" + clientUrl("pd1")).start();
+        start(node(name, "h2", "--join=" + clientUrl("pd1")));
         await(name + " among the members", () -> named(name).isPresent());
     }
 
@@ -142,7 +151,7 @@ class MembershipProcessTest {
                 list().stream()
                         .map(m -> (m.getID() == id ? name : m.getName()) + "=" + m.getPeerURLs(0))
                         .collect(Collectors.joining(","));
-        node(name, "file", "--initial-cluster=" + all, "--initial-cluster-state=existing").start();
+        start(node(name, "file", "--initial-cluster=" + all, "--initial-cluster-state=existing"));
         await(name + " in sync", () -> answered(() -> promote(id)));
         await(
                 name + " among the voters",
@@ -154,7 +163,7 @@ class MembershipProcessTest {
         NodeProcess lost = nodes.get(name);
         lost.kill();
         wipe(name);
-        lost.start();
+        start(lost);
         assertEquals(1, lost.await(END_SECONDS), lost.output());
         assertTrue(lost.output().contains("has already been bootstrapped"), lost.output());
 

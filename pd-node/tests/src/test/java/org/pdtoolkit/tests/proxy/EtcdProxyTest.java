@@ -226,7 +226,7 @@ class EtcdProxyTest {
         AtomicInteger kept = new AtomicInteger();
         Watch.Watcher watcher = watch(client, "load/", from, events);
         CloseableClient keeper = leases.keepAlive(lease, counting(kept));
-        WriteLoad load = new WriteLoad(kv, proxy, "load/").start();
+        WriteLoad load = new WriteLoad(kv, proxy, cluster.endpoints(), "load/").start();
         try (watcher;
                 keeper;
                 load) {
@@ -291,7 +291,8 @@ class EtcdProxyTest {
         node.kill();
         load.awaitMore(50);
         node.start();
-        await(node.name() + " back", () -> answers(url));
+        cluster.endpoints()
+                .awaitStart(node.name() + " back", ProxyProcess.PATIENCE, () -> answers(url));
         load.awaitMore(10);
         return url;
     }

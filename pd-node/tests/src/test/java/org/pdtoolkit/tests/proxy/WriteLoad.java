@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.PdEndpoints;
 
 /**
  * Writes through a proxy, over gRPC and over HTTP, and remembers which writes were acknowledged. A
@@ -19,10 +20,11 @@ import org.pdtoolkit.tests.process.LocalCluster;
  */
 final class WriteLoad implements AutoCloseable {
     private static final int CALL_SECONDS = 10;
-    private static final int PAUSE_MILLIS = 2;
+    private static final long PAUSE_NANOS = 2_000_000;
 
     private final KV kv;
     private final ProxyProcess proxy;
+    private final PdEndpoints members;
     private final String prefix;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Thread grpc = new Thread(() -> run("grpc", this::putOverGrpc), "grpc-writer");
@@ -35,9 +37,10 @@ final class WriteLoad implements AutoCloseable {
         boolean of(String key) throws InterruptedException;
     }
 
-    WriteLoad(KV kv, ProxyProcess proxy, String prefix) {
+    WriteLoad(KV kv, ProxyProcess proxy, PdEndpoints members, String prefix) {
         this.kv = kv;
         this.proxy = proxy;
+        this.members = members;
         this.prefix = prefix;
     }
 
@@ -54,7 +57,7 @@ final class WriteLoad implements AutoCloseable {
                 if (put.of(key)) {
                     acknowledged.add(key);
                 }
-                Thread.sleep(PAUSE_MILLIS);
+                members.pause(PAUSE_NANOS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -99,13 +99,7 @@ class CrashPointTest {
             assertEquals(List.of(), writer.lost());
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
             // The last one that ended may still be starting, and would end by the signal itself.
-            for (NodeProcess node : cluster.nodes()) {
-                String url = cluster.clientUrl(node.name());
-                LocalCluster.await(
-                        node.name() + " up",
-                        PATIENCE,
-                        () -> cluster.endpoints().members(url).isPresent());
-            }
+            cluster.awaitAll(PATIENCE);
             cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         }
     }
@@ -220,12 +214,7 @@ class CrashPointTest {
 
     /** Everybody is up and work gets done. */
     private static void awaitProgress(LocalCluster cluster, KvWriter writer, TsoClient client) {
-        LocalCluster.await(
-                "answers of all members",
-                PATIENCE,
-                () ->
-                        cluster.clientUrls().stream()
-                                .allMatch(url -> cluster.endpoints().members(url).isPresent()));
+        cluster.awaitAll(PATIENCE);
         int writes = writer.acknowledged() + 20;
         int timestamps = client.answered() + 20;
         LocalCluster.await(

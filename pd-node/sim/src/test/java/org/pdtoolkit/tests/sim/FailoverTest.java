@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 
@@ -19,6 +20,7 @@ import org.pdtoolkit.member.group.ReconfigurationRules;
  * For how long nobody serves when the leader is gone, and what must not cost a leader its place.
  * Times in ticks, of which an election timeout has ten.
  */
+@Tag("slow")
 class FailoverTest {
     private static final int SEEDS = 60;
     private static final long TICK = SimulationOptions.TICK_MILLIS * World.MILLI;

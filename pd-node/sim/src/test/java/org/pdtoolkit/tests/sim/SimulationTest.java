@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many seeds, each the life of a cluster under faults. */
+@Tag("slow")
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.seeds", 500);
     private static final int LONG_SEEDS = 20_000;
@@ -113,7 +114,7 @@ class SimulationTest {
                             + seed
                             + ": "
                             + failure.getMessage()
-                            + "; repeat it with: mvn -pl pd-node/tests -am test"
+                            + "; repeat it with: mvn -pl pd-node/sim -am test"
                             + " -Dsurefire.failIfNoSpecifiedTests=false"
                             + " -Dtest=org.pdtoolkit.tests.sim.SimulationTest"
                             + " -Dsim.seed="

@@ -7,12 +7,14 @@ import java.util.List;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
 /** The simulation finds each of these bugs: else it would prove nothing about their absence. */
+@Tag("slow")
 class PlantedBugsTest {
     private static final int SEEDS_MAX = 1000;
     private static final long NONE = -1;
