@@ -205,16 +205,21 @@ port_is_taken() {
     return 1
 }
 
+# Whether a process has ended. It stays visible until its parent asks for it, for ever in some containers.
+is_gone() {
+    local state
+    if read -r state 2>/dev/null <"/proc/$1/stat"; then
+        [[ ${state##*) } == Z* ]]
+    else
+        ! kill -0 "$1" 2>/dev/null
+    fi
+}
+
 # Waits until a process is gone: wait_gone PID SECONDS.
 wait_gone() {
-    local tenth state
+    local tenth
     for ((tenth = 0; tenth < $2 * 10; tenth++)); do
-        kill -0 "$1" 2>/dev/null || return 0
-        # A process that has ended stays visible until its parent asks for it, for ever in some
-        # containers.
-        if read -r state 2>/dev/null <"/proc/$1/stat" && [[ ${state##*) } == Z* ]]; then
-            return 0
-        fi
+        ! is_gone "$1" || return 0
         sleep 0.1
     done
     return 1

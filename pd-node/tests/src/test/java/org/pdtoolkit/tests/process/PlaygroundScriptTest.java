@@ -116,6 +116,21 @@ class PlaygroundScriptTest {
         assertTrue(twice.text().contains("simulated-store-2 runs already"), twice.text());
     }
 
+    /** A process has no command line for a moment whenever it becomes another program. */
+    @Test
+    void aProcessOnItsWayFromScriptToJavaIsNotTakenForEnded() throws Exception {
+        String again = "exec bash -c \"$0\" \"$0\" \"$1\"";
+        String title = "pd-node stores --dir " + directory.resolve("stores");
+        Process process = new ProcessBuilder("bash", "-c", again, again, title).start();
+        pretended.add(process);
+        Files.writeString(directory.resolve("stores/pid"), process.pid() + "\n");
+
+        for (int i = 0; i < 30; i++) {
+            Said stop = playground("--stop-store", "2");
+            assertEquals(0, stop.exit(), stop.text());
+        }
+    }
+
     @Test
     void aStoreThatThereIsNotIsRefused() throws Exception {
         Said none = playground("--stop-store", "5");
