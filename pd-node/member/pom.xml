@@ -15,6 +15,11 @@
   <name>pd-member</name>
   <description>One Raft member with its disk and its peers.</description>
 
+  <properties>
+    <!-- These tests mostly wait for elections. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>

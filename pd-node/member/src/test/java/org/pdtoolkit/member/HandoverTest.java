@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.pdtoolkit.kv.OpResult;
 
 /** Leadership moves because somebody wants it to: no write through a member that stays fails. */
 @Timeout(120)
+@Tag("slow")
 class HandoverTest {
     private static final int WRITERS = 4;
 

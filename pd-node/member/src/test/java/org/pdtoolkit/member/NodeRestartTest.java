@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.pdtoolkit.storage.StorageException;
 
 /** Members that stop, come back, come back with nothing, or with what is not theirs. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class NodeRestartTest {
     private static final Set<String> OUR_THREADS =
             Set.of("consensus", "apply", "timer", "peer", "snapshot-in", "snapshot-out");

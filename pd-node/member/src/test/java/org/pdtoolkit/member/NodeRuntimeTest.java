@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.pdtoolkit.kv.group.Member;
 
 /** Three members in one JVM that do their work. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class NodeRuntimeTest {
     @TempDir Path directory;
 

@@ -25,6 +25,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /** Flags that make TLS stricter, as the other side of a connection notices them. */
+@Tag("slow")
 class StricterTlsTest {
     private static final int PATIENCE_MILLIS = 20_000;
 

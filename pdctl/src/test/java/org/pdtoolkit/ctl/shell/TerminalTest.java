@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.pdtoolkit.ctl.PdServer;
 
 /** Sessions in a real terminal, which tmux has in its hands. */
 @Timeout(600)
+@Tag("slow")
 class TerminalTest {
     private static final long SCREEN_SECONDS_MAX = 120;
     private static final long LOOK_MILLIS = 100;

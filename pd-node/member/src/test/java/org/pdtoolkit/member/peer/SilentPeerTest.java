@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.pdtoolkit.raft.MessageType;
 
 /** Machines that vanish without a word, and come back, elsewhere or by another way. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class SilentPeerTest {
     private static final int SILENCE_MILLIS = 400;
     private static final Patience PATIENCE = new Patience(10_000, 10_000, SILENCE_MILLIS);

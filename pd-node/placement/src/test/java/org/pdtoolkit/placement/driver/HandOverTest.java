@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
@@ -18,6 +19,7 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
 /** Leadership that moves because somebody wants it to: transfer, resign, priorities. */
+@Tag("slow")
 class HandOverTest {
     private static final long MILLI = World.MILLI;
     private static final long SECOND = World.SECOND;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
@@ -23,6 +24,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /** Random regions on the way to random peers, while stores play their part well or badly. */
+@Tag("slow")
 class OperatorPropertyTest {
     private static final int STORES = 7;
     private static final long SECOND = 1_000;

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
 /** Proves that the simulation can fail. */
+@Tag("slow")
 class PlantedBugsTest {
     private static final int SEEDS = 120;
 

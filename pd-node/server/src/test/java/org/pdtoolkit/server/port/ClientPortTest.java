@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.RawHttp;
 
 /** The port itself: protocols, bounds, opening and closing. */
+@Tag("slow")
 class ClientPortTest {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final String EMPTY_SETTINGS = "\0\0\0\4\0\0\0\0\0";

@@ -41,6 +41,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.pdtoolkit.server.support.RawHttp;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /** The port behind TLS. */
+@Tag("slow")
 class ClientPortTlsTest {
     private final AtomicReference<SSLSession> seenSession = new AtomicReference<>();
     private Certificates certificates;

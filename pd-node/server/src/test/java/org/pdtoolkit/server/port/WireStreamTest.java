@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.RawCall;
 
 /** A service that takes all messages off the wire, and is at times slower than its client. */
+@Tag("slow")
 class WireStreamTest {
     private static final int PATIENCE_SECONDS = 20;
 

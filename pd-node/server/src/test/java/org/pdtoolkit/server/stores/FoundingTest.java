@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.server.grpc.MemberChannels;
@@ -40,6 +41,7 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /** Simulated stores begin a cluster while its leadership changes hands. */
 @Timeout(60)
+@Tag("slow")
 class FoundingTest {
     private static final Founding.Plan PLAN =
             new Founding.Plan(4, 10, 3, 64, 1_000, 0, 0, false, 0);

@@ -15,7 +15,7 @@ public final class Ports {
      * Test processes that run at the same time, also those of other modules, have ports of their
      * own. Maven numbers them over all modules (pom.xml).
      */
-    private static final int PROCESSES = 8;
+    private static final int PROCESSES = 10;
 
     private static final int COUNT = (GIVEN == 0 ? 11_900 : 1_000) / PROCESSES;
     private static final int FIRST =
