@@ -168,6 +168,8 @@ public final class ClientPort implements AutoCloseable {
                         .maxInboundMessageSize(limits.messageBytesMax())
                         .maxInboundMetadataSize(limits.headerBytesMax())
                         .maxConcurrentCallsPerConnection(limits.streamsMax())
+                        // As in PD and etcd; gRPC widens it for a client that has more to send.
+                        .initialFlowControlWindow(64 << 10)
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
         listen.subList(1, listen.size()).forEach(builder::addListenAddress);
         UnknownMethods unknown = new UnknownMethods();

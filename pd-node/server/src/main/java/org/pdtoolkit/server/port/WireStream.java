@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Optional;
 
@@ -26,6 +27,12 @@ public final class WireStream {
 
     private static final int PREFIX_BYTES = 5;
 
+    /**
+     * The window of a stream whose messages are put aside. gRPC widens it up to 8 MiB, and what a
+     * hundred stores have sent ahead would fill the heap.
+     */
+    static final int KEPT_BYTES_MAX = 32 << 10;
+
     /** Takes messages. */
     public interface Reader {
         /**
@@ -42,6 +49,7 @@ public final class WireStream {
     private final Http2Stream stream;
     private final ByteCount bytes;
     private final int sizeMax;
+    private final Backlog backlog;
     private Reader reader;
 
     /** Whether messages that come in parts are put together for the reader. */
@@ -74,6 +82,7 @@ public final class WireStream {
         this.stream = stream;
         this.bytes = bytes;
         this.sizeMax = sizeMax;
+        this.backlog = Backlog.of(context.executor());
     }
 
     /**
@@ -127,8 +136,13 @@ public final class WireStream {
     public void release(int size) {
         int before = Math.min(early, size);
         early -= before;
+        Http2LocalFlowController window = encoder.connection().local().flowController();
         try {
-            if (encoder.connection().local().flowController().consumeBytes(stream, size - before)) {
+            int excess = window.initialWindowSize(stream) - KEPT_BYTES_MAX;
+            if (excess > 0) {
+                window.incrementWindowSize(stream, -excess);
+            }
+            if (window.consumeBytes(stream, size - before)) {
                 context.flush();
             }
         } catch (Http2Exception e) {
@@ -155,6 +169,7 @@ public final class WireStream {
         int size = message.readableBytes() - PREFIX_BYTES;
         message.setInt(message.readerIndex() + 1, size);
         bytes.sent().accept(size);
+        backlog.giveWay();
         encoder.writeData(context, stream.id(), message, 0, false, context.newPromise());
     }
 

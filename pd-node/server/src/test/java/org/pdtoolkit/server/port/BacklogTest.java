@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +62,25 @@ class BacklogTest {
 
             assertTrue(doneAtArrival.get() < 500, "pieces before it: " + doneAtArrival.get());
             assertEquals(1_000, doneAtEnd.get());
+        }
+    }
+
+    @Test
+    void itRestsOnlyShortlyAfterAnUrgentRequestAndNeverForLong() throws Exception {
+        try (EventLoops loops = EventLoops.open(1)) {
+            EventLoop loop = loops.workers().next();
+            Backlog backlog = loop.submit(() -> Backlog.of(loop)).get();
+            assertEquals(0, backlog.restAfter(1_000));
+
+            backlog.giveWay();
+
+            assertEquals(5_000, backlog.restAfter(1_000));
+            long rested = 0;
+            for (int i = 0; i < 100; i++) {
+                rested += backlog.restAfter(TimeUnit.SECONDS.toNanos(1));
+            }
+            assertTrue(rested < TimeUnit.MILLISECONDS.toNanos(10), rested + " ns");
+            assertEquals(0, backlog.restAfter(1_000));
         }
     }
 }

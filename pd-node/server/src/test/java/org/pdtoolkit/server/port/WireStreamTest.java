@@ -1,6 +1,7 @@
 package org.pdtoolkit.server.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
@@ -42,6 +43,7 @@ class WireStreamTest {
     private final List<String> taken = new ArrayList<>();
     private final Queue<byte[]> kept = new ArrayDeque<>();
     private Random random = new Random(1);
+    private volatile int keptMax;
     private ClientPort port;
     private RawCall call;
 
@@ -89,6 +91,7 @@ class WireStreamTest {
                 return true;
             }
             kept.add(message);
+            keptMax = Math.max(keptMax, kept.size());
             stream.keep(message.length);
             if (kept.size() == 1) {
                 stream.nextTurn(this::goOn);
@@ -147,6 +150,21 @@ class WireStreamTest {
         call.sendInPieces(all, frameMax, new Random(random.nextLong()));
         assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
         assertEquals(sent, taken);
+    }
+
+    @Test
+    void aClientThatIsFasterThanTheServiceWaitsInsteadOfFillingTheHeap() throws Exception {
+        ByteBuf all = Unpooled.buffer();
+        for (int i = 0; i < 20_000; i++) {
+            RawCall.write(all, new byte[100]);
+        }
+
+        call.sendInPieces(all, 1 << 20, new Random(1));
+
+        assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals(20_000, taken.size());
+        assertTrue(
+                keptMax * 100 <= 2 * WireStream.KEPT_BYTES_MAX + 100, keptMax + " messages waited");
     }
 
     @Test
