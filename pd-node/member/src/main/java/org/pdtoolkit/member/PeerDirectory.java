@@ -58,6 +58,6 @@ final class PeerDirectory {
 
     /** Whether the time of one that was removed is over, so that there is something to update. */
     boolean isOverdue() {
-        return leaving.values().stream().anyMatch(this::isOver);
+        return !leaving.isEmpty() && leaving.values().stream().anyMatch(this::isOver);
     }
 }

@@ -33,15 +33,16 @@ public record MemberChange(long request, int learnersMax, Member member) {
 
     /** Whether one of the entries is a membership change. */
     public static boolean anyIn(List<Entry> entries) {
-        return entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL);
+        return !entries.isEmpty() && entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL);
     }
 
     /** Whether one of the entries is the removal of that member. */
     public static boolean removes(long id, List<Entry> entries) {
-        return entries.stream()
-                .filter(e -> e.type() != EntryType.NORMAL)
-                .flatMap(e -> ConfChange.decode(e).changes().stream())
-                .anyMatch(c -> c.type() == ChangeType.REMOVE_NODE && c.nodeId() == id);
+        return anyIn(entries)
+                && entries.stream()
+                        .filter(e -> e.type() != EntryType.NORMAL)
+                        .flatMap(e -> ConfChange.decode(e).changes().stream())
+                        .anyMatch(c -> c.type() == ChangeType.REMOVE_NODE && c.nodeId() == id);
     }
 
     public byte[] encode() {

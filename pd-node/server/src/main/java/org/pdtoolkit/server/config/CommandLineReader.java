@@ -1,7 +1,6 @@
 package org.pdtoolkit.server.config;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,7 @@ final class CommandLineReader {
     private CommandLineReader() {}
 
     static Flags read(String[] args) {
-        boolean youngFlags = Arrays.stream(args).anyMatch(arg -> arg.contains(EXPERIMENTAL));
-        CommandLine parser = parser(youngFlags);
+        CommandLine parser = parser(String.join(" ", args));
         ParseResult result = parser.parseArgs(normalise(args));
         SourceTexts settings = new SourceTexts();
         Map<String, String> foreign = new LinkedHashMap<>();
@@ -63,10 +61,8 @@ final class CommandLineReader {
                 problems);
     }
 
-    /**
-     * @param youngFlags whether the command line has a flag that etcd once called so
-     */
-    private static CommandLine parser(boolean youngFlags) {
+    /** Knows the flags that occur in this line: to describe all of them slows every start down. */
+    private static CommandLine parser(String line) {
         CommandSpec spec = CommandSpec.create().name("pd-node");
         // Every spelling is an option of its own, so that contradicting aliases can be told.
         for (ConfigKey<?> row : ConfigSchema.rows()) {
@@ -75,15 +71,20 @@ final class CommandLineReader {
             if (row.letter() != 0) {
                 names.add("-" + row.letter());
             }
-            spec.addOption(option(names, row.isSwitch()).userObject(row).build());
-            for (String alias : youngFlags ? row.etcdSpellings() : row.aliases()) {
-                if (!alias.equals(row.name())) {
+            if (row.letter() != 0 || line.contains(row.name())) {
+                spec.addOption(option(names, row.isSwitch()).userObject(row).build());
+            }
+            for (String alias : line.contains(EXPERIMENTAL) ? row.etcdSpellings() : row.aliases()) {
+                if (!alias.equals(row.name()) && line.contains(alias)) {
                     spec.addOption(
                             option(List.of("--" + alias), row.isSwitch()).userObject(row).build());
                 }
             }
         }
         for (String flag : ForeignKeys.etcdFlags()) {
+            if (!line.contains(flag)) {
+                continue;
+            }
             boolean isSwitch = ForeignKeys.isEtcdSwitch(flag);
             spec.addOption(option(List.of("--" + flag), isSwitch).build());
             String experimental = EXPERIMENTAL + flag;
