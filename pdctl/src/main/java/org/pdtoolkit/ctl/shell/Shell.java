@@ -34,7 +34,7 @@ public final class Shell {
 
     private final Session session;
     private final Terminal terminal;
-    private ClusterCache cluster;
+    private volatile ClusterCache cluster;
     private final LineReader reader;
     private volatile boolean reading;
 
@@ -85,7 +85,7 @@ public final class Shell {
             Runtime.getRuntime().addShutdownHook(new Thread(shell::leaveLine, "pdctl-leave"));
             if (terminal instanceof DumbTerminal) {
                 // It does not hear of Ctrl-C by itself, and the process would end.
-                Signals.register("INT", () -> terminal.raise(Terminal.Signal.INT));
+                Signals.register("INT", shell::interruptDumb);
             }
             return shell.loop();
         } catch (IOException e) {
@@ -139,6 +139,20 @@ public final class Shell {
     private void leaveLine() {
         if (reading && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
             session.console().painted("\033[?1l\033>\033[?2004l\n");
+        }
+    }
+
+    /**
+     * The system edits the line of a dumb terminal and has dropped it already. Interrupting the
+     * reader as well would drop the start of the next line, if that arrives before the signal.
+     */
+    private void interruptDumb() {
+        boolean quoteOpen = reader.getBuffer().toString().contains("\n");
+        if (reading && !quoteOpen) {
+            terminal.writer().print("\n" + prompt(cluster.last()));
+            terminal.flush();
+        } else {
+            terminal.raise(Terminal.Signal.INT);
         }
     }
 

@@ -178,7 +178,7 @@ class ShellTest {
     @Test
     void whatIsHigherThanTheScreenGoesThroughThePager() throws Exception {
         Path read = home.resolve("read");
-        pager = "tee " + read;
+        pager = "sed -n w" + read;
 
         type(PdServer.nobody(), "tso 1\nhelp all\n" + CTRL_D);
 

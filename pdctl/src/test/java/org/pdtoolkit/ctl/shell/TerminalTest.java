@@ -204,6 +204,8 @@ class TerminalTest {
         run("dumb", List.of("respawn-pane", "-k"));
         await("(pd2)>");
         type("half a li", "C-c");
+        // A signal that is handled late would break off the next command.
+        await("^C\n127.0.0.1:");
         type("scheduler show", "Enter");
         pd.awaitRequest("GET /pd/api/v1/schedulers");
         type("C-c");
@@ -211,6 +213,25 @@ class TerminalTest {
 
         type("tso 1", "Enter");
         await("system:");
+    }
+
+    @Test
+    void aLineThatOvertakesCtrlCOnADumbTerminalStaysWhole() throws Exception {
+        run("dumb", List.of("respawn-pane", "-k"));
+        await("(pd2)>");
+
+        signal("STOP");
+        type("half a li", "C-c");
+        await("^C");
+        type("tso 1", "Enter");
+        await("tso 1");
+        signal("CONT");
+
+        await("system:");
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + shell().pid()).start().waitFor();
     }
 
     /** What one that is far away answered late would stand in the first line. */
