@@ -78,14 +78,13 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
      */
     private static void startGrpc(
             ChannelHandlerContext sniffer, GrpcHttp2ConnectionHandler grpc, ConnectionSetup setup) {
+        WireStreams streams =
+                WireStreams.before(grpc, setup.bytes(), setup.limits().messageBytesMax());
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, sniffer.channel().remoteAddress())
                         .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, sniffer.channel().localAddress())
-                        .set(
-                                WireStream.CONNECTION,
-                                WireStreams.before(
-                                        grpc, setup.bytes(), setup.limits().messageBytesMax()));
+                        .set(WireStream.CONNECTION, streams);
         SslHandler tls = sniffer.pipeline().get(SslHandler.class);
         if (tls != null) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
@@ -95,6 +94,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                         sniffer.name(),
                         null,
                         InternalProtocolNegotiators.grpcNegotiationHandler(grpc))
+                .addAfter(sniffer.name(), null, streams.probes())
                 .addAfter(sniffer.name(), null, new FlushConsolidationHandler(FLUSHES_MAX, true));
         sniffer.fireUserEventTriggered(
                 InternalProtocolNegotiationEvent.withAttributes(

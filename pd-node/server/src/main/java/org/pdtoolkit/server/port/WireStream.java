@@ -50,6 +50,7 @@ public final class WireStream {
     private final ByteCount bytes;
     private final int sizeMax;
     private final Backlog backlog;
+    private final ProbePacer probes;
     private Reader reader;
 
     /** Whether messages that come in parts are put together for the reader. */
@@ -76,7 +77,9 @@ public final class WireStream {
             Http2ConnectionEncoder encoder,
             Http2Stream stream,
             ByteCount bytes,
-            int sizeMax) {
+            int sizeMax,
+            ProbePacer probes) {
+        this.probes = probes;
         this.context = context;
         this.encoder = encoder;
         this.stream = stream;
@@ -150,6 +153,11 @@ public final class WireStream {
         }
     }
 
+    /** Answers the client's next bandwidth probe late; see {@link ProbePacer}. */
+    public void delayProbe() {
+        probes.delayNext();
+    }
+
     /** Whether the client reads what it is sent. */
     public boolean isWritable() {
         return context.channel().isWritable() && encoder.flowController().isWritable(stream);
@@ -170,6 +178,7 @@ public final class WireStream {
         message.setInt(message.readerIndex() + 1, size);
         bytes.sent().accept(size);
         backlog.giveWay();
+
         encoder.writeData(context, stream.id(), message, 0, false, context.newPromise());
     }
 

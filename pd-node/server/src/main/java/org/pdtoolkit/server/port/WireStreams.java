@@ -20,6 +20,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private final Http2Connection.PropertyKey key;
     private final ByteCount bytes;
     private final int sizeMax;
+    private final ProbePacer probes = new ProbePacer();
 
     /** Whose headers gRPC is looking at; it starts the call meanwhile. */
     private Http2Stream starting;
@@ -46,12 +47,24 @@ final class WireStreams extends Http2FrameListenerDecorator {
         return streams;
     }
 
+    /** Has to see what gRPC writes. */
+    ProbePacer probes() {
+        return probes;
+    }
+
+    @Override
+    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+        probes.onPing();
+        super.onPingRead(ctx, data);
+    }
+
     /** The stream of the call that is being started, or null. */
     WireStream starting() {
         if (starting == null || !context.executor().inEventLoop()) {
             return null;
         }
-        WireStream stream = new WireStream(context, grpc.encoder(), starting, bytes, sizeMax);
+        WireStream stream =
+                new WireStream(context, grpc.encoder(), starting, bytes, sizeMax, probes);
         starting.setProperty(key, stream);
         return stream;
     }
