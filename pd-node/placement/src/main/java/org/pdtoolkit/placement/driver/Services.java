@@ -19,6 +19,7 @@ import org.pdtoolkit.placement.election.LeaderElection;
 import org.pdtoolkit.placement.election.LeaderPriorities;
 import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.Promotion;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.id.IdAllocator;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -119,8 +120,8 @@ final class Services {
         priorities = new LeaderPriorities(kv, consensus, time, keys, election, config, events);
     }
 
-    private LeaderElection.Promotion promotion(Fence fence, Consumer<ServingTerm> publish) {
-        return new LeaderElection.Promotion() {
+    private Promotion promotion(Fence fence, Consumer<ServingTerm> publish) {
+        return new Promotion() {
             @Override
             public void open(Term term) {
                 promoted = term;

@@ -59,13 +59,6 @@ public final class LeaderElection {
         HANDING_OVER
     }
 
-    /** Opens and closes the answering of clients: last in, first out. Thread: owner. */
-    public interface Promotion {
-        void open(Term term);
-
-        void close();
-    }
-
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
@@ -168,7 +161,7 @@ public final class LeaderElection {
         state = State.STOPPED;
     }
 
-    /** To be called often (every 10 ms): losing the Raft leadership is noticed here. */
+    /** To be called often: losing the Raft leadership is noticed here. */
     public void tick() {
         long now = time.monotonicNanos();
         if (standsAnew()) {
@@ -379,15 +372,22 @@ public final class LeaderElection {
             }
             case PUT -> {
                 // A put over an existing key changes nobody's lease: only a new generation counts.
-                if (state == State.FOLLOWING && pair.createRevision() == pair.modRevision()) {
-                    long holder = holderOf(pair);
-                    if (holder == consensus.memberId()) {
-                        seek(); // A claim of an abandoned campaign came through late.
-                    } else {
-                        follow(holder, pair.modRevision());
-                    }
+                if (pair.createRevision() == pair.modRevision()) {
+                    claimed(holderOf(pair), pair.modRevision());
                 }
             }
+        }
+    }
+
+    private void claimed(long holder, long revision) {
+        boolean own = holder == consensus.memberId();
+        // Clients wait here for the successor, and the watch knows it before a read does.
+        boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
+        if (state == State.FOLLOWING && own) {
+            seek(); // A claim of an abandoned campaign came through late.
+        } else if (state == State.FOLLOWING || (looking && !own)) {
+            attempt++;
+            follow(holder, revision);
         }
     }
 

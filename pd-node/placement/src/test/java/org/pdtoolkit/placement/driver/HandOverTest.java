@@ -48,6 +48,23 @@ class HandOverTest {
     }
 
     @Test
+    void theOldLeaderLearnsOfItsSuccessorWithoutWaitingForARead() {
+        SimCluster cluster = SimCluster.serving();
+        cluster.run(5 * SECOND);
+        SimNode old = cluster.node(1);
+        old.readDelayNanos = SECOND;
+        var moved = old.driver().transferLeader("pd3");
+        cluster.await(() -> cluster.node(3).serving());
+
+        long took = cluster.await(() -> old.driver().leader().isPresent());
+
+        assertTrue(took <= 50 * MILLI, "took " + took / MILLI + " ms");
+        finish(cluster, moved).join();
+        cluster.run(2 * SECOND);
+        assertEquals("pd3", old.driver().leader().orElseThrow().name());
+    }
+
+    @Test
     void aTransferThatFailsMakesTheMemberACandidateAgain() {
         SimCluster cluster = SimCluster.serving();
         cluster.run(SECOND);

@@ -51,7 +51,7 @@ final class SimKv implements ReplicatedKv {
 
     @Override
     public CompletableFuture<OpResult.Range> range(Op.Range range) {
-        return submit(() -> (OpResult.Range) store.apply(range));
+        return submit(() -> (OpResult.Range) store.apply(range), node.readDelayNanos, false);
     }
 
     @Override

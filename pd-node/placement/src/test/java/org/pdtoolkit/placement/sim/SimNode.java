@@ -56,6 +56,9 @@ public final class SimNode {
     /** Delay of guarded writes before they reach the group. */
     public long writeDelayNanos;
 
+    /** The same of reads. */
+    public long readDelayNanos;
+
     /** Guarded writes end with an unknown outcome and no effect. */
     public boolean refuseWrites;
 
