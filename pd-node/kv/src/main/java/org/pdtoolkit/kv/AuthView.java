@@ -43,7 +43,7 @@ public interface AuthView {
     void requireRoot(Caller caller);
 
     /**
-     * Refuses whoever did not log in, while enabled.
+     * Refuses a caller that did not log in, while enabled.
      *
      * @throws KvException USER_EMPTY
      */

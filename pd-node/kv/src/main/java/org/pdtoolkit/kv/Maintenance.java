@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * local, applied state.
  *
  * <p>Thread: any. {@link #progress} is from memory; what reads the whole store blocks on it for as
- * long as that takes, holds up nobody else, and is not for network loops.
+ * long as that takes, holds up no other thread, and is not for network loops.
  */
 public interface Maintenance {
     /**

@@ -106,7 +106,7 @@ final class MemberService implements MemberChanges {
         return promote(id, context.now() + patience);
     }
 
-    /** Asks whoever leads; again when that has changed meanwhile, until the deadline. */
+    /** Asks the member that leads; again when that has changed meanwhile, until the deadline. */
     private CompletableFuture<Changed> promote(long id, long deadlineNanos) {
         return promoteHere(id)
                 .exceptionallyCompose(failure -> promoteThere(id, failure))

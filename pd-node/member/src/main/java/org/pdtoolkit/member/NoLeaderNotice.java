@@ -11,7 +11,7 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
- * Says for as long as nobody leads that it is so, and which members are missing: a log that has
+ * Says for as long as no member leads that it is so, and which members are missing: a log that has
  * fallen silent looks like one of a healthy member.
  *
  * <p>Thread: timer.

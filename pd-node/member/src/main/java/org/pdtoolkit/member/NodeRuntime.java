@@ -279,7 +279,9 @@ public final class NodeRuntime implements AutoCloseable {
                         .build());
     }
 
-    /** Nobody can lead a cluster that has never run: no need to wait for a whole timeout first. */
+    /**
+     * No member can lead a cluster that has never run: no need to wait for a whole timeout first.
+     */
     private void advanceFirstElection(RaftNode raft, int members) {
         int skipped = options.runtime().electionTicks() - (members == 1 ? 1 : 3);
         for (int i = 0; i < skipped; i++) {
@@ -353,7 +355,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Behind what is applied: whoever asked for that gets its answer. */
+    /** Behind what is applied: the caller that asked for that gets its answer. */
     private void stopServing() {
         apply.offer(kv::stop);
     }

@@ -10,8 +10,8 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
- * Whom this member talks to: the other members, and whoever was removed for one election timeout
- * more. A removed leader has to hand over, and to give back what others propose through it
+ * Whom this member talks to: the other members, and a member that was removed for one election
+ * timeout more. A removed leader has to hand over, and to give back what others propose through it
  * meanwhile; who led is not known for certain by the time that a removal is applied.
  *
  * <p>Thread: apply, unless another one is named.

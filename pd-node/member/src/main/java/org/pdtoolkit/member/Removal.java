@@ -23,7 +23,7 @@ import org.pdtoolkit.member.start.ClusterIdentity;
 final class Removal {
     private static final Logger LOG = LogManager.getLogger(Removal.class);
 
-    /** For when all who remained have been replaced meanwhile: nobody is left to tell it. */
+    /** For when all who remained have been replaced meanwhile: no member is left to tell it. */
     private static final long UNTOLD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
@@ -114,7 +114,7 @@ final class Removal {
         List<Member> voters =
                 membership.members().stream().filter(m -> !m.learner() && m.id() != self).toList();
         long know = voters.stream().filter(m -> told.contains(m.id())).count();
-        // Whoever is not on this member's last list belongs to a group that has long gone on.
+        // A member that is not on this member's last list belongs to a group that has long gone on.
         boolean later = told.stream().anyMatch(id -> membership.find(id) == null);
         return later || know > voters.size() / 2;
     }

@@ -209,7 +209,10 @@ class MembershipChangeTest {
         }
     }
 
-    /** The core takes one at a time; the others wait for their turn, whoever passed them on. */
+    /**
+     * The core takes one at a time; the others wait for their turn, whichever member passed them
+     * on.
+     */
     @Test
     void changesAtTheSameTimeAllTakePlace() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {

@@ -259,7 +259,7 @@ class NodeRestartTest {
             cluster.stop(cluster.nameOf(follower));
         }
         assertFalse(ourThreads().isEmpty());
-        // Nobody can answer these any more: no quorum.
+        // No member can answer these any more: no quorum.
         CompletableFuture<?> put = last.kv().put(Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY));
         CompletableFuture<?> read = last.kv().range(Op.Range.of(Bytes.utf8("k")));
         long self = last.consensus().memberId();

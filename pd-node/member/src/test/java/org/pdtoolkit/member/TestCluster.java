@@ -318,7 +318,7 @@ final class TestCluster implements AutoCloseable {
         return value(get(node.kv().range(Op.Range.of(Bytes.utf8(key)))).first());
     }
 
-    /** Value as that member has it now, asking nobody. */
+    /** Value as that member has it now, asking no other member. */
     static String local(NodeRuntime node, String key) throws Exception {
         ReplicatedKv kv = node.kv();
         return value(get(kv.range(Op.Range.of(Bytes.utf8(key)).asSerializable())).first());

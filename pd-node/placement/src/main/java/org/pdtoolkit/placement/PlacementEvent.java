@@ -65,7 +65,7 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * A leader key that binds nobody any more was removed (ADR 0002).
+     * A leader key that binds no member any more was removed (ADR 0002).
      *
      * @param memberId its holder, 0 when its value named none
      */

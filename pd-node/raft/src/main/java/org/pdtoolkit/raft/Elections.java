@@ -255,7 +255,8 @@ final class Elections {
                     raft.leaderRole().broadcastAppend();
                 }
             }
-            // The answer to a lost pre-vote may carry a term nobody has entered: keep the own one.
+            // The answer to a lost pre-vote may carry a term no member has entered: keep the own
+            // one.
             case LOST -> raft.becomeFollower(raft.term(), Raft.NONE);
             case PENDING -> {
                 // More answers will come, or the timeout.

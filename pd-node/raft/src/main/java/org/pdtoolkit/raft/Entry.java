@@ -9,7 +9,7 @@ import java.util.Objects;
  *
  * @param term in which a leader created it; 0 while only proposed
  * @param index from 1; 0 while only proposed
- * @param data not copied and never modified, by nobody
+ * @param data not copied and never modified
  */
 public record Entry(long term, long index, EntryType type, byte[] data) {
     private static final byte[] NO_DATA = {};

@@ -3,7 +3,7 @@ package org.pdtoolkit.raft;
 /**
  * What must be durable besides log and snapshot.
  *
- * @param vote whom this node voted for in {@code term}; 0 = nobody
+ * @param vote whom this node voted for in {@code term}; 0 = none
  * @param commit known to be committed; may be stale after a crash
  */
 public record HardState(long term, long vote, long commit) {

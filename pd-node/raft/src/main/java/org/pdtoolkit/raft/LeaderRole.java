@@ -249,7 +249,7 @@ final class LeaderRole {
 
     private void appendAccepted(long from, long index, Progress progress) {
         if (index > raft.log().lastIndex()) {
-            // It lost its log, or this node did. Counting it could commit what nobody holds.
+            // It lost its log, or this node did. Counting it could commit what no member holds.
             raft.note(
                     RaftEvent.Level.ERROR,
                     "%x ignored MsgAppResp from %x for index %d behind last index %d",

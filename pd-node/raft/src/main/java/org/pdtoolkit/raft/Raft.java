@@ -214,7 +214,7 @@ final class Raft {
         }
         if (type == MessageType.PRE_VOTE
                 || (type == MessageType.PRE_VOTE_RESP && !message.reject())) {
-            // The term of a pre-vote is one that nobody has entered yet.
+            // The term of a pre-vote is one that no member has entered yet.
             return true;
         }
         emit(new RaftEvent.HigherTermReceived(id(), term, type, message.from(), message.term()));
@@ -304,7 +304,7 @@ final class Raft {
 
     void becomePreCandidate() {
         Invariant.check(role != Role.LEADER, "leader cannot become pre-candidate");
-        // Nothing but the role: whoever loses a pre-vote must not have disturbed anybody.
+        // Nothing but the role: a member that loses a pre-vote must not have disturbed anybody.
         tracker.clearVotes();
         role = Role.PRE_CANDIDATE;
         leader = NONE;

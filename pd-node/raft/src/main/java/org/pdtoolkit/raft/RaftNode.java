@@ -429,7 +429,7 @@ public final class RaftNode {
         return raft.log().lastIndex();
     }
 
-    /** Whom leadership is being handed to; 0 = nobody. */
+    /** Whom leadership is being handed to; 0 = none. */
     public long transferee() {
         return raft.transferee();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
-/** Nobody is locked out, and without the two replies that prevent it somebody would be. */
+/** No member is locked out, and without the two replies that prevent it somebody would be. */
 class StuckNodeTest {
     private static void assertWithinTimeouts(int timeouts, int ticks) {
         assertTrue(

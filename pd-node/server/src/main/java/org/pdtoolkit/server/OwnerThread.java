@@ -32,7 +32,7 @@ final class OwnerThread implements Executor, AutoCloseable {
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, name));
     }
 
-    /** What arrives while the node stops has nobody left to do it. */
+    /** What arrives while the node stops has no thread left to do it. */
     @Override
     public void execute(Runnable task) {
         try {

@@ -131,7 +131,7 @@ public final class Session {
 
     /** Runs one line of a shell or script and reports its failure; never throws. */
     public ExitCode run(String line) {
-        // Who breaks off a file of commands means all of them.
+        // A user who breaks off a file of commands means all of them.
         if (files == 0) {
             cancellation.begin();
         }

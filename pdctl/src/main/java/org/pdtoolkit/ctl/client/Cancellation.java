@@ -6,8 +6,8 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Breaks off what a command waits for. It may talk to several members, each in a way of its own;
- * whoever waits finds this by the thread that it runs on, and threads that run no commands are
+ * Breaks off what a command waits for. It may talk to several members, each in a way of its own; a
+ * caller that waits finds this by the thread that it runs on, and threads that run no commands are
  * never broken off.
  *
  * <p>Thread: the one that runs commands; {@link #cancel} may come from any thread.

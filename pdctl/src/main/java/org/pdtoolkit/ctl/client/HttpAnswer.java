@@ -107,7 +107,7 @@ final class HttpAnswer extends InputStream {
         long length = number((semicolon < 0 ? line : line.substring(0, semicolon)).strip(), 16);
         if (length == 0) {
             while (!line().isEmpty()) {
-                // Nobody asks for what a server adds there.
+                // No caller asks for what a server adds there.
             }
         }
         return length;

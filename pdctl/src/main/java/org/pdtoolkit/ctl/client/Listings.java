@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.Locale;
 
-/** Which command shows the things that PD speaks of, for whoever named one that there is not. */
+/** Which command shows the things that PD speaks of, for a user who named one that there is not. */
 final class Listings {
     /** Words of PD's refusals; the first that fits counts. */
     private static final String[][] BY_WORD = {

@@ -8,7 +8,7 @@ import java.util.Map;
  * Reads at the same time, each on a thread of its own: who needs all answers waits for the slowest
  * one instead of for one after the other.
  *
- * <p>Thread: one that runs commands. Who breaks the command off breaks off all reads.
+ * <p>Thread: one that runs commands. Cancelling the command cancels all reads.
  */
 final class ParallelReads implements Closeable {
     private final Map<String, Read> reads = new HashMap<>();

@@ -88,8 +88,8 @@ public final class PdClient {
     }
 
     /**
-     * While the leadership changes hands nobody can answer, but soon somebody will: reads are tried
-     * again within the time limit, with this told once when it takes more than a moment.
+     * While the leadership changes hands no member can answer, but soon somebody will: reads are
+     * tried again within the time limit, with this told once when it takes more than a moment.
      */
     public PdClient waitingForLeader(Runnable onWait) {
         this.onWait = onWait;

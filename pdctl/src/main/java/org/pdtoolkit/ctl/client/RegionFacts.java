@@ -17,7 +17,7 @@ import java.util.Map;
  * @param startKey upper-case hex; empty for the first region
  * @param sizeMib as its leader estimates it
  * @param flowBytes written and read since the report before the last
- * @param leaderStore 0 when nobody leads it
+ * @param leaderStore 0 when no peer leads it
  * @param stores where its peers are, the leader's included
  */
 public record RegionFacts(

@@ -5,8 +5,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
 /**
- * Words of pd-ctl for services that pd-node does not have. Whoever types them learns that, and does
- * not search for a typing error; help and completion leave them out.
+ * Words of pd-ctl for services that pd-node does not have. A user who types them learns that, and
+ * does not search for a typing error; help and completion leave them out.
  */
 final class Unserved {
     private Unserved() {}

@@ -82,7 +82,7 @@ public final class Console {
         tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
     }
 
-    /** Who finds out how large the window is now. */
+    /** What finds out how large the window is now. */
     public void measureThrough(Runnable action) {
         measuring = action;
     }
@@ -152,7 +152,7 @@ public final class Console {
         }
     }
 
-    /** Who shows texts that are higher than the screen; it answers false when it cannot. */
+    /** What shows texts that are higher than the screen; it answers false when it cannot. */
     public void pageThrough(Predicate<String> other) {
         pager = other;
     }

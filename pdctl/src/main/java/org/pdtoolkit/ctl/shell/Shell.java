@@ -133,8 +133,8 @@ public final class Shell {
     }
 
     /**
-     * Who is killed while a line is typed leaves the terminal to others: without this the arrows
-     * would send them other codes, and what they paste would have marks around it.
+     * A shell that is killed while a line is typed leaves the terminal to others: without this the
+     * arrows would send them other codes, and what they paste would have marks around it.
      */
     private void leaveLine() {
         if (reading && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {

@@ -60,9 +60,9 @@ public interface RegionStore {
      * Hands out every region once, in no order, with its last value.
      *
      * <p>What cannot be read is dropped, named in the answer, and not named again by a later load.
-     * In its place an older value of the region may come, or one that had been deleted: whoever
-     * loads must expect regions that overlap, and keep the one of the newer epoch. A crash leaves
-     * such too, when it falls between the writes of one split.
+     * In its place an older value of the region may come, or one that had been deleted: a caller
+     * that loads must expect regions that overlap, and keep the one of the newer epoch. A crash
+     * leaves such too, when it falls between the writes of one split.
      *
      * <p>Thread: owner; blocks. Before the first load nothing is read; it may be repeated, and one
      * that comes after a write shows it. Errors: what the visitor throws (the load may be

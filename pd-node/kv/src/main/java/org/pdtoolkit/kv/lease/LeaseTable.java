@@ -87,7 +87,9 @@ public final class LeaseTable {
         }
     }
 
-    /** Takes back time in which nobody was heard: whoever renewed meanwhile was in time. */
+    /**
+     * Takes back time in which no client was heard: a client that renewed meanwhile was in time.
+     */
     public synchronized void standStill(long nanos) {
         originNanos += nanos;
     }

@@ -29,7 +29,7 @@ final class Admission {
 
     /**
      * Refuses what the alarms forbid. A full store goes on taking what this program itself writes:
-     * that is little, and without it nobody could be elected.
+     * that is little, and without it no member could be elected.
      *
      * @param caller {@code null} for this program itself
      * @throws KvException CORRUPT, NO_SPACE, USER_EMPTY, AUTH_OLD_REVISION, PERMISSION_DENIED

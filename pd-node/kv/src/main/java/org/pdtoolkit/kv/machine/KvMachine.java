@@ -371,7 +371,7 @@ public final class KvMachine {
     }
 
     /**
-     * Loads a store whose content was replaced by someone else. Nobody may read between that and
+     * Loads a store whose content was replaced by someone else. No reader may read between that and
      * this call: a read would meet a store that does not match the index. A serving node uses
      * {@link #install}.
      */

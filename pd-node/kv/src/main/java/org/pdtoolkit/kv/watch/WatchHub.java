@@ -69,8 +69,8 @@ public final class WatchHub {
     private long delivered;
 
     /**
-     * Up to here history is being read for the watches that were synced before. Whoever comes
-     * meanwhile lags, so that it misses nothing of what was read without it.
+     * Up to here history is being read for the watches that were synced before. A watcher that
+     * comes meanwhile lags, so that it misses nothing of what was read without it.
      */
     private long reading;
 
@@ -183,7 +183,7 @@ public final class WatchHub {
         }
     }
 
-    /** Counts a revision that nobody waits for as delivered. */
+    /** Counts a revision that no watcher waits for as delivered. */
     private synchronized boolean noteUnwanted(long revision, List<KeyValue> changes) {
         for (KeyValue change : changes) {
             if (synced.matchesAny(change.key())) {
@@ -256,7 +256,7 @@ public final class WatchHub {
         long compacted = mvcc.state().compactRevision();
         List<Watcher> all;
         synchronized (this) {
-            // At once: whoever comes later lags, and finds out for itself.
+            // At once: a watcher that comes later lags, and finds out for itself.
             endReading(compacted - 1);
             all = synced.all();
         }

@@ -53,7 +53,7 @@ public final class ApplyLoop implements Worker {
     /** An entry that takes longer is counted as slow, as in etcd. */
     private static final long SLOW_NANOS = 100_000_000;
 
-    /** Outcome of what members tell each other: nobody looks into it. */
+    /** Outcome of what members tell each other: no caller looks into it. */
     private static final Outcome DONE = new Outcome.Compacted(0);
 
     /** Bytes of work on the way to a smaller store, between which writes are applied. */

@@ -88,7 +88,7 @@ public final class ConsensusLoop implements Worker {
     /** This member leads and its own removal is committed. */
     private boolean leaving;
 
-    /** Its removal has taken effect. It may vote on, but nobody must rely on its leadership. */
+    /** Its removal has taken effect. It may vote on, but no caller must rely on its leadership. */
     private boolean gone;
 
     /** When this thread last came to a tick. */
@@ -149,7 +149,7 @@ public final class ConsensusLoop implements Worker {
 
     /**
      * Proposes an entry. When no leader takes it, it fails at once or waits, as it wants; otherwise
-     * it is completed by whoever applies the entry.
+     * it is completed by the thread that applies the entry.
      */
     void propose(Proposal proposal) {
         if (!mailbox.offer(() -> proposals.add(proposal))) {
@@ -350,7 +350,7 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (gone && message.type() == MessageType.PROP) {
-            // Nobody will tell this member who leads next, but they will tell the sender.
+            // No member will tell this member who leads next, but they will tell the sender.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
@@ -498,8 +498,8 @@ public final class ConsensusLoop implements Worker {
         leaving = false;
         if (alone && raft.leader() == 0) {
             // No need to wait for a timeout. Nor does the promise of a voter stand against it: the
-            // only voter owes it to nobody, since the last leader that another member may have been
-            // closed its fence before it told anyone that it was removed.
+            // only voter owes it to no other member, since the last leader that another member may
+            // have been closed its fence before it told anyone that it was removed.
             raft.campaign();
         }
         alone = false;

@@ -218,7 +218,7 @@ public final class CorruptionCheck implements Worker {
         } catch (KvException compactedMeanwhile) {
             LOG.debug("no checksum: revision={}", question.revision());
         } catch (StorageException e) {
-            // Whoever needs these bytes will stop the node; here nothing depends on them.
+            // A reader that needs these bytes will stop the node; here nothing depends on them.
             LOG.error("no checksum: the store cannot be read: {}", e.getMessage());
         }
     }

@@ -9,10 +9,10 @@ import org.pdtoolkit.raft.MessageType;
 import org.pdtoolkit.raft.RaftNode;
 
 /**
- * What peers propose through this member, while nobody can take it: leadership is on its way to
+ * What peers propose through this member, while no member can take it: leadership is on its way to
  * another member, or one membership change waits for another. The core would drop such proposals
  * without telling, and their senders would wait in vain. As soon as somebody takes them they go on
- * to whoever leads then.
+ * to the member that leads then.
  *
  * <p>Thread: consensus.
  */

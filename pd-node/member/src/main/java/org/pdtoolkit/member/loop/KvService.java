@@ -416,8 +416,8 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Who has not logged in need not fill the log with what will be refused. Whether the others may
-     * is seen when the entry is applied: what this member has applied so far may be old.
+     * A caller that has not logged in need not fill the log with what will be refused. Whether the
+     * others may is seen when the entry is applied: what this member has applied so far may be old.
      */
     private Caller callerOf(Command command) {
         boolean login =

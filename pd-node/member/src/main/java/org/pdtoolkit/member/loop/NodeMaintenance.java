@@ -14,7 +14,7 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
-/** Looks after the store of this member; reads go through views, which nobody waits for. */
+/** Looks after the store of this member; reads go through views, which no client waits for. */
 public final class NodeMaintenance implements Maintenance {
     private final OrderedStore store;
     private final KvMachine machine;

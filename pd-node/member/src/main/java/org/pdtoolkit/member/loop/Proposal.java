@@ -8,7 +8,7 @@ import org.pdtoolkit.raft.Role;
 
 /** An entry on its way into the log, and what came of it. */
 final class Proposal extends CompletableFuture<Outcome> {
-    /** For a proposal that whoever leads may take. */
+    /** For a proposal that the member that leads may take. */
     static final long ANY_TERM = 0;
 
     private final byte[] data;

@@ -10,7 +10,8 @@ import org.pdtoolkit.raft.RaftNode;
 
 /**
  * What this member's callers propose, on its way into the core: all that wait at one turn become
- * one append (group commit), and those that wait for a leader wait on while nobody can take them.
+ * one append (group commit), and those that wait for a leader wait on while no member can take
+ * them.
  *
  * <p>Thread: consensus.
  */

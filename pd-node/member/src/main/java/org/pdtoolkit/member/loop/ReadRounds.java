@@ -49,7 +49,7 @@ final class ReadRounds {
         }
     }
 
-    /** Asks for nobody: the answer proves leadership. */
+    /** Asks for no client: the answer proves leadership. */
     void prove() {
         start(List.of());
     }

@@ -15,7 +15,7 @@ import org.pdtoolkit.raft.Role;
  *
  * <p>What tells is that the stream to the leader has ended and it takes no new one. That is a hint,
  * not a proof: a firewall can do the same to a leader that is well. So it shortens the patience of
- * this voter only. Nobody votes before the promise to the leader is over, and a leader that a
+ * this voter only. No member votes before the promise to the leader is over, and a leader that a
  * quorum hears keeps its place.
  *
  * <p>Thread: consensus.
@@ -66,8 +66,9 @@ public final class Succession {
                 && !message.isTransferCampaign()
                 && raft.role() == Role.FOLLOWER
                 && raft.leader() != 0) {
-            // The core would keep to its leader for another while; the promise is what counts. Who
-            // asks may not win, with an older log for example: then this voter has its turn.
+            // The core would keep to its leader for another while; the promise is what counts. A
+            // member that asks may not win, with an older log for example: then this voter has its
+            // turn.
             takeTurn();
             raft.forgetLeader();
         }

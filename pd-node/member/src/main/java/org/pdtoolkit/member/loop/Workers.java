@@ -2,7 +2,7 @@ package org.pdtoolkit.member.loop;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Who runs a node's loops and timer tasks: threads, or the events of a simulation. */
+/** What runs a node's loops and timer tasks: threads, or the events of a simulation. */
 public interface Workers {
     /**
      * Lets {@code worker} work from now on.

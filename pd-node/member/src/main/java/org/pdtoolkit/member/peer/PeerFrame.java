@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  *            begins, if it was told that the other side answers
  * </pre>
  *
- * @param payload released by whoever takes the frame
+ * @param payload released by the code that takes the frame
  */
 record PeerFrame(Type type, ByteBuf payload) {
     /** Names the protocol and its version; a newer version has another last byte. */

@@ -28,7 +28,7 @@ public interface PeerHandler {
     void onKnownTo(long peer);
 
     /**
-     * For how long this member will vote for nobody else once it has heard from a leader,
+     * For how long this member will vote for no other member once it has heard from a leader,
      * milliseconds on its own clock; its election timeout with a margin.
      */
     int promiseMillis();

@@ -256,7 +256,7 @@ public final class PeerTransport implements PeerNetwork {
                         peers.put(id, new Peer(urls, known.control(), known.bulk()));
                     }
                 });
-        // Whoever is connected and no member any more is to know it.
+        // A peer that is connected and no member any more is to know it.
         callers.forEach(caller -> caller.pipeline().fireUserEventTriggered(PeerAcceptor.JUDGE));
     }
 

@@ -103,7 +103,7 @@ public final class ForcedCluster {
                         learners.remove(change.nodeId());
                     }
                     case UPDATE_NODE -> {
-                        // Nobody comes or goes.
+                        // No member comes or goes.
                     }
                 }
             }

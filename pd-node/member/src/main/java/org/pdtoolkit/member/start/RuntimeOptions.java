@@ -36,9 +36,10 @@ public record RuntimeOptions(
     }
 
     /**
-     * For how long a voter that has heard from its leader votes for nobody else: three quarters of
-     * an election timeout. Whoever knows sooner that the leader is gone need not wait for all of
-     * it; a leader whose heartbeats are answered that late has to stop answering for a moment.
+     * For how long a voter that has heard from its leader votes for no other member: three quarters
+     * of an election timeout. A member that knows sooner that the leader is gone need not wait for
+     * all of it; a leader whose heartbeats are answered that late has to stop answering for a
+     * moment.
      */
     public long voteWithheldNanos() {
         return electionTimeoutMillis() * 750_000L;

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreBoundsTest {
     private static final long MIB = 1 << 20;
 
-    /** Who follows the advice at the start is not given another one. */
+    /** A user who follows the advice at the start is not given another one. */
     @ParameterizedTest
     @CsvSource({"100, true", "100, false", "8192, true", "8192, false"})
     void theHeapThatIsAdvisedHoldsTheStore(long storeMib, boolean besideRegions) {

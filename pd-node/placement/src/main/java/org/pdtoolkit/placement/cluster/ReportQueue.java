@@ -6,7 +6,7 @@ import java.util.List;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Region reports on their way from the network to the owner of the cluster, in order. Whoever
+ * Region reports on their way from the network to the owner of the cluster, in order. A caller that
  * brings them asks for room before the next one, which bounds them without losing any: all stores
  * report at once to a new leader, and a region lost then would be unknown for a minute.
  *

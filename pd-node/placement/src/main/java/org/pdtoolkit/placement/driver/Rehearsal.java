@@ -90,7 +90,7 @@ public final class Rehearsal {
         for (int i = 0; i < TIMESTAMPS; i++) {
             last = driver.allocateTimestamps(1);
         }
-        // Nobody waits for the id.
+        // No caller waits for the id.
         var unused = driver.allocateIds(1);
         step();
         return last;

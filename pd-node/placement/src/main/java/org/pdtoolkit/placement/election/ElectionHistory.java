@@ -22,7 +22,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * The last elections of a PD leader, in the store: any member tells them, also after a restart.
  *
  * <p>Listens to what {@link LeaderElection} reports and passes it on. A new leader writes its
- * record once it serves, so nobody waits for it. One that hands over has left the reason for its
+ * record once it serves, so no client waits for it. One that hands over has left the reason for its
  * successor, see {@link LeaderElection#handOver}.
  *
  * <p>Thread: owner.

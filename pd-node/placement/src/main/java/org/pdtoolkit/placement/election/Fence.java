@@ -19,7 +19,7 @@ public final class Fence {
     }
 
     /**
-     * Whether nobody else can be serving at the instant at which this reads the clock.
+     * Whether no other member can be serving at the instant at which this reads the clock.
      *
      * <p>Order matters. The Raft term comes after the quorum deadline: should that one belong to a
      * later Raft term, and another member have served in between, the term tells. The clock comes

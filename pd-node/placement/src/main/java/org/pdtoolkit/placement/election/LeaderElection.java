@@ -45,9 +45,9 @@ public final class LeaderElection {
         PAUSING,
         /** Reading the leader key. */
         SEEKING,
-        /** Not Raft leader; watching the key, whoever holds it. */
+        /** Not Raft leader; watching the key, whichever member holds it. */
         FOLLOWING,
-        /** Removing a key that binds nobody. */
+        /** Removing a key that binds no member. */
         CLEARING,
         /** Claiming the key. */
         CAMPAIGNING,
@@ -107,7 +107,7 @@ public final class LeaderElection {
     private long campaignStartNanos;
     private long diskRespondedNanos;
 
-    /** Single writer: the owner. 0 when nobody is known. */
+    /** Single writer: the owner. 0 when no leader is known. */
     private volatile long knownLeaderId;
 
     public LeaderElection(
@@ -291,7 +291,7 @@ public final class LeaderElection {
         if (mayCampaign()) {
             seek();
         } else if (knownLeaderId != 0 && consensus.leaderId() == 0) {
-            // Without a Raft leader nobody serves, whatever the key says.
+            // Without a Raft leader no member serves, whatever the key says.
             loseLeader();
             followNobody();
         } else if (knownLeaderId == 0 && now >= pauseUntilNanos && consensus.leaderId() != 0) {
@@ -403,8 +403,8 @@ public final class LeaderElection {
     // --- campaigning and office
 
     /**
-     * Removes the key that is there, which binds nobody any more, and claims it anew, together with
-     * what the duties have to write first.
+     * Removes the key that is there, which binds no member any more, and claims it anew, together
+     * with what the duties have to write first.
      *
      * @param raftTerm which this member leads, or in which it asks for votes
      */

@@ -171,7 +171,10 @@ public final class IdAllocator implements Duty {
         return request.answer();
     }
 
-    /** Uses up all ids up to {@code last}, whoever may have them. Fails as {@link #allocate}. */
+    /**
+     * Uses up all ids up to {@code last}, whichever member may have them. Fails as {@link
+     * #allocate}.
+     */
     public CompletableFuture<Void> lift(long last) {
         if (term == null || last < 0 || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.failedFuture(refusal(last < 0 ? -1 : 0));
@@ -293,7 +296,7 @@ public final class IdAllocator implements Duty {
     }
 
     private void failAll(PlacementException failure) {
-        // Emptied first: whoever hears of the failure may ask again at once.
+        // Emptied first: a caller that hears of the failure may ask again at once.
         List<Request> failed = List.copyOf(waiting);
         waiting.clear();
         failed.forEach(request -> request.answer().completeExceptionally(failure));

@@ -7,13 +7,13 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * The Raft group as far as its clients can tell: who leads in which term, and until when nobody
- * else can.
+ * The Raft group as far as its clients can tell: who leads in which term, and until when no other
+ * member can.
  *
  * <p>The rule that the fence rests on is kept exactly and used up to its limit: after a heartbeat
- * that a quorum answered, nobody is elected while the voters' promise lasts, in true time counted
- * from its sending; members' clocks run up to one per cent fast or slow, which the drift margin
- * covers.
+ * that a quorum answered, no member is elected while the voters' promise lasts, in true time
+ * counted from its sending; members' clocks run up to one per cent fast or slow, which the drift
+ * margin covers.
  */
 public final class SimRaft {
     /** The promise, and by how much the fence is shorter: what the runtime has by default. */
@@ -21,7 +21,9 @@ public final class SimRaft {
 
     static final long MARGIN_NANOS = 37 * World.MILLI;
 
-    /** From the end of the fence until a leader that nobody answers gives up, at the earliest. */
+    /**
+     * From the end of the fence until a leader that no member answers gives up, at the earliest.
+     */
     static final long QUORUM_CHECK_NANOS = World.SECOND - ELECTION_NANOS + MARGIN_NANOS;
 
     static final long HEARTBEAT_NANOS = 100 * World.MILLI;
@@ -41,7 +43,9 @@ public final class SimRaft {
     private long lastQuorumSendNanos = -ELECTION_NANOS;
     private long nextHeartbeatNanos;
 
-    /** While a transfer is under way, and after a failed one until the next term, nobody leads. */
+    /**
+     * While a transfer is under way, and after a failed one until the next term, no member leads.
+     */
     private boolean transferring;
 
     SimRaft(World world, SimStore store) {
@@ -218,7 +222,7 @@ public final class SimRaft {
         return answer;
     }
 
-    /** The process died, or it gave up leading because nobody answers. */
+    /** The process died, or it gave up leading because no member answers. */
     void gone(SimNode node) {
         if (leader == node) {
             leader = null;

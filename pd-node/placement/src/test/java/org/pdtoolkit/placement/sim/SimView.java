@@ -59,7 +59,7 @@ public final class SimView implements Consensus {
         quorumDeadlineNanos = Long.MIN_VALUE;
     }
 
-    /** Check-quorum: a leader that nobody answers for an election timeout follows again. */
+    /** Check-quorum: a leader that no member answers for an election timeout follows again. */
     void stepDownIfAlone() {
         if (leading
                 && !fencedOff

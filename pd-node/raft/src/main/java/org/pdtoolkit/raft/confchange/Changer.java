@@ -122,7 +122,8 @@ public final class Changer {
     }
 
     /**
-     * A node nobody has heard of counts as active at first, else check-quorum would fire at once.
+     * A node no member has heard of counts as active at first, else check-quorum would fire at
+     * once.
      */
     Progress newProgress() {
         Progress progress =

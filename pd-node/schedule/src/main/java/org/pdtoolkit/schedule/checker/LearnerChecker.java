@@ -10,8 +10,8 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Gives learners their vote. Without placement rules nobody can ask for learners, so each one is
- * what an operator left behind.
+ * Gives learners their vote. Without placement rules no setting can ask for learners, so each one
+ * is what an operator left behind.
  */
 final class LearnerChecker {
     static final String NAME = "learner-checker";

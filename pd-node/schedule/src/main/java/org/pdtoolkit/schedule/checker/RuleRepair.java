@@ -150,7 +150,7 @@ final class RuleRepair {
         return null;
     }
 
-    /** Queries wait for a new TiFlash replica, nobody waits for a store that goes away. */
+    /** Queries wait for a new TiFlash replica, no query waits for a store that goes away. */
     private Operator addTiFlashLearner() {
         for (RuleFit served : fit.rules()) {
             Rule rule = served.rule();

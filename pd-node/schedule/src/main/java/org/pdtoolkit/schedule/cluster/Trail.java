@@ -6,7 +6,7 @@ package org.pdtoolkit.schedule.cluster;
  */
 @FunctionalInterface
 public interface Trail {
-    /** For the everyday run: nobody asks. */
+    /** For the everyday run: no caller asks. */
     Trail SILENT = (by, reason, regionId, storeId) -> {};
 
     /**

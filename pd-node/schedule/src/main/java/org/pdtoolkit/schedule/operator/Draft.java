@@ -192,7 +192,7 @@ final class Draft {
                         || rules.stream().anyMatch(r -> r.role().mayLead() && r.allows(store)));
     }
 
-    /** Chooses who leads in the end, when nobody is wanted or nobody can be had. */
+    /** Chooses who leads in the end, when no peer is wanted or no peer can be had. */
     void chooseLeader() {
         if (wantedLeader != 0) {
             return;

@@ -30,7 +30,7 @@ final class Prospects {
             return CancelReason.EPOCH_NOT_MATCH;
         }
         if (operator.kinds().contains(Kind.ADMIN)) {
-            // Who asked for it may know that the store comes back.
+            // The user who asked for it may know that the store comes back.
             return null;
         }
         for (Step step :

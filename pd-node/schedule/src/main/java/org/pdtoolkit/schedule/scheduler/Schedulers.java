@@ -274,7 +274,7 @@ public final class Schedulers {
         return List.copyOf(list);
     }
 
-    /** As {@link #tick(Trail)}, and nobody listens. */
+    /** As {@link #tick(Trail)}, and no caller listens. */
     public void tick() {
         tick(Trail.SILENT);
     }

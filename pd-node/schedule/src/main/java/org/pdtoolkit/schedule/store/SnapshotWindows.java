@@ -63,7 +63,7 @@ final class SnapshotWindows {
 
     /**
      * Adapts the size to how long a snapshot took. Nothing is learnt while the lowest window is
-     * open: then the size held nobody up.
+     * open: then the size held no operator up.
      *
      * @param error positive: the store was quick, it can send more at once
      */

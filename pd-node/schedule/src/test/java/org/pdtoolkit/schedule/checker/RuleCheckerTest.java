@@ -89,7 +89,7 @@ class RuleCheckerTest {
         assertEquals("add-rule-peer HIGH AL1", scenario.answer("2,3*,4"));
     }
 
-    /** U19: queries wait for TiFlash, nobody waits for the store that goes away. */
+    /** U19: queries wait for TiFlash, no query waits for the store that goes away. */
     @Test
     void aTiFlashReplicaComesBeforeAStoreThatIsLeft() {
         Scenario scenario =
@@ -135,7 +135,7 @@ class RuleCheckerTest {
         assertFalse(scenario.check().waitsForStores(1));
     }
 
-    /** U21: whoever leads, and whichever two of five stores are out of touch. */
+    /** U21: whichever store leads, and whichever two of five stores are out of touch. */
     @Test
     void surplusPeersOnStoresOutOfTouchGoFirst() {
         for (int leader = 1; leader <= 5; leader++) {

@@ -204,7 +204,7 @@ class OperatorPropertyTest {
         assertTrue(finished > 700, "finished " + finished);
     }
 
-    /** Null when there is nothing to do or nobody may lead. */
+    /** Null when there is nothing to do or no peer may lead. */
     private static Operator build(Run run, Map<Long, Peer> wanted) {
         try {
             return OperatorBuilder.of(run.cluster, run.known, "test").peers(wanted).build();

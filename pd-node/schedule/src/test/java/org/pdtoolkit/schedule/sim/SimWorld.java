@@ -85,7 +85,7 @@ final class SimWorld {
         regions.put(region.id(), new PlayedRegion(region, this::alive));
     }
 
-    /** What the leader's store would report; null when nobody leads. */
+    /** What the leader's store would report; null when no peer leads. */
     Region report(long id) {
         PlayedRegion region = regions.get(id);
         if (region == null || !alive(region.leader())) {

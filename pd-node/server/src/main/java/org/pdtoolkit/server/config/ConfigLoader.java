@@ -102,7 +102,7 @@ public final class ConfigLoader {
 
     /**
      * A number alone is milliseconds to etcd, whose names for these two the row takes as well;
-     * under PD's names it is a mistake, since whoever writes 10 there means seconds.
+     * under PD's names it is a mistake, since a user who writes 10 there means seconds.
      */
     private void demandUnit(ConfigKey<?> row, String text) throws ConfigValueException {
         boolean pdNamed =

@@ -113,7 +113,7 @@ final class ConfigSources {
                         stricter(flag, "--" + flag, text);
                     }
                 });
-        // Not ignored but already so: whoever sets the authorities demands certificates.
+        // Not ignored but already so: a user who sets the authorities demands certificates.
         ignored.remove("--peer-client-cert-auth");
         if (ConfigType.isTrue(foreign.get("peer-client-cert-auth"))
                 && text(ConfigSchema.CACERT).isEmpty()

@@ -265,7 +265,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
         return duration(leastMillis, mostMillis, true);
     }
 
-    /** Any duration; whoever uses it keeps to the bounds, as PD does. */
+    /** Any duration; the code that uses it keeps to the bounds, as PD does. */
     static ConfigType<Long> durationWithin(long leastMillis, long mostMillis) {
         return new ConfigType<>(
                 "DURATION",

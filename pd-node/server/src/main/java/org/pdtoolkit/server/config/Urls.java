@@ -137,7 +137,7 @@ final class Urls {
         return host.equals("localhost") || host.startsWith("[") || IPV4.matcher(host).matches();
     }
 
-    /** Whether the host stands for every interface, which nobody else can connect to. */
+    /** Whether the host stands for every interface, which no other machine can connect to. */
     static boolean isUnspecified(URI url) {
         String host = MemberUrl.of(url.toString()).host();
         return host.equals("0.0.0.0") || host.equals("[::]");

@@ -17,7 +17,7 @@ public final class Counters {
         this.labels = labels.clone();
     }
 
-    /** The count of these labels. Who counts often keeps it. */
+    /** The count of these labels. A caller that counts often keeps it. */
     public LongAdder of(String... values) {
         return counts.computeIfAbsent(Labels.text(labels, values), text -> new LongAdder());
     }

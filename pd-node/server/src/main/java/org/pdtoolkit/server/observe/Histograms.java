@@ -22,7 +22,7 @@ public final class Histograms {
         this.labels = labels.clone();
     }
 
-    /** The histogram of these labels. Who records often keeps it. */
+    /** The histogram of these labels. A caller that records often keeps it. */
     public Histogram of(String... values) {
         return histograms.computeIfAbsent(Labels.text(labels, values), text -> empty.get());
     }

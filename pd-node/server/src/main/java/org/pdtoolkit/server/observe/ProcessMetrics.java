@@ -113,7 +113,7 @@ public final class ProcessMetrics {
                 }
             }
         } catch (IOException | NumberFormatException e) {
-            // Then nobody knows.
+            // The figure stays unknown.
         }
         return Double.NaN;
     }

@@ -7,7 +7,7 @@ import java.util.Map;
  * Figures that go up and down, all read at one time: their labels come and go with what they are
  * about. The names are those of one or more metrics.
  *
- * <p>Thread: filled by one, then safe as long as nobody changes it.
+ * <p>Thread: filled by one, then safe as long as no thread changes it.
  */
 public final class Readings {
     public static final Readings NONE = new Readings();

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages as they are on the wire, for whoever passes them on or reads them in its own way. */
+/**
+ * Messages as they are on the wire, for a caller that passes them on or reads them in its own way.
+ */
 public enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
     INSTANCE;
 

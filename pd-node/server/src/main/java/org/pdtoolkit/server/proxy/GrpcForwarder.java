@@ -27,8 +27,9 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * Passes every gRPC call on to a member, whatever its service: messages are bytes here.
  *
  * <p>Each connection of a client has its own connection to a member: so a client that does not read
- * holds up nobody else, and the members' bound on calls of a connection counts for one client. gRPC
- * itself tries the next member as long as nothing of a call has been sent, and never after that.
+ * holds up no other client, and the members' bound on calls of a connection counts for one client.
+ * gRPC itself tries the next member as long as nothing of a call has been sent, and never after
+ * that.
  *
  * <p>Thread: network loops; never blocks.
  */

@@ -32,8 +32,8 @@ public final class ColdStarts implements ColdStart {
     }
 
     /**
-     * Finds the origin while the data dir has not been touched yet: whoever is refused leaves none
-     * behind, and may become a proxy.
+     * Finds the origin while the data dir has not been touched yet: a member that is refused leaves
+     * none behind, and may become a proxy.
      *
      * @throws org.pdtoolkit.server.start.discovery.ClusterFullException when this node comes too
      *     late

@@ -69,7 +69,7 @@ final class ExistingCluster {
     /**
      * @param cluster name to peer URLs, with this member
      * @throws NodeStartException when the list and the cluster do not fit; with an IOException as
-     *     its cause when nobody answers
+     *     its cause when no member answers
      */
     ColdStart.Joining join(Map<String, List<String>> cluster) {
         List<String> failures = new ArrayList<>();

@@ -46,7 +46,7 @@ final class NotifySocket {
     /**
      * Sends these lines as one message.
      *
-     * @throws IOException when nobody listens, or does not read
+     * @throws IOException when no process listens, or does not read
      */
     void send(String... lines) throws IOException {
         if (direct) {

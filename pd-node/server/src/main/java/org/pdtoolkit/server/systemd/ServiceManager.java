@@ -9,8 +9,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Tells systemd that the node has started, what it is about and that it lives. Says nothing to
- * nobody where something else has started the process.
+ * Tells systemd that the node has started, what it is about and that it lives. Says nothing where
+ * something else has started the process.
  *
  * <p>Thread: any; the node is looked at on a thread of its own.
  */
@@ -63,7 +63,7 @@ public final class ServiceManager {
 
     /**
      * The node has done all that it can do alone, and waits for others. To systemd it has started:
-     * whoever starts the members one after the other would otherwise never come to the next.
+     * a script that starts the members one after the other would otherwise never come to the next.
      */
     public void waiting(String state) {
         tell(state, true);

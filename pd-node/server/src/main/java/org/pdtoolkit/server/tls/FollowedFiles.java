@@ -49,7 +49,8 @@ final class FollowedFiles {
     }
 
     /**
-     * The contents, if a file has changed since they were read and nobody writes to it any more.
+     * The contents, if a file has changed since they were read and no process writes to it any
+     * more.
      *
      * @throws TlsFileException one cannot be read
      */

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * A context for whoever keeps one for ever: each handshake goes to the one that counts then. Calls
- * that it makes check that the certificate is for the host that is called.
+ * A context for a caller that keeps one for ever: each handshake goes to the one that counts then.
+ * Calls that it makes check that the certificate is for the host that is called.
  */
 final class LiveContext extends SSLContext {
     /**

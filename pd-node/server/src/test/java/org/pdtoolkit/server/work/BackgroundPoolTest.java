@@ -65,7 +65,7 @@ class BackgroundPoolTest {
         assertEquals(7, pool.submit(() -> 7).get());
     }
 
-    /** Whoever waits must not wait for ever, whatever has happened there. */
+    /** A caller that waits must not wait for ever, whatever has happened there. */
     @Test
     void anErrorFailsItsAnswerToo() throws Exception {
         CompletableFuture<Integer> answer =

@@ -140,8 +140,8 @@ public final class RegisterHistory {
     }
 
     /**
-     * Without the calls that nobody can miss: those without an answer whose value nobody saw. The
-     * next call that depends on the value cannot follow them directly.
+     * Without the calls that nobody can miss: those without an answer whose value no client saw.
+     * The next call that depends on the value cannot follow them directly.
      */
     private List<Call> relevant() {
         Set<Integer> required = new HashSet<>(List.of(ABSENT));

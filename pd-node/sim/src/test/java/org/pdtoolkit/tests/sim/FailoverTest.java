@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 
 /**
- * For how long nobody serves when the leader is gone, and what must not cost a leader its place.
+ * For how long no member serves when the leader is gone, and what must not cost a leader its place.
  * Times in ticks, of which an election timeout has ten.
  */
 @Tag("slow")
@@ -42,7 +42,7 @@ class FailoverTest {
 
         private long servesSince;
 
-        /** When somebody was seen to serve last, and for how long nobody had before that. */
+        /** When somebody was seen to serve last, and for how long no member had before that. */
         private long servedAt;
 
         private long longestGap;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Asks for ids, which nobody may get twice. */
+/** Asks for ids, which no client may get twice. */
 final class IdClient extends Client {
     /** Last id of each answer, with its first. */
     private final TreeMap<Long, Long> given;

@@ -320,7 +320,9 @@ final class MemberClient extends Client {
                 });
     }
 
-    /** What a strict group must refuse on the spot, whoever is asked: too few are started. */
+    /**
+     * What a strict group must refuse on the spot, whichever member is asked: too few are started.
+     */
     private void tryForbidden(Node target) {
         boolean removal = world.chance(0.5);
         this.<Changed>call(

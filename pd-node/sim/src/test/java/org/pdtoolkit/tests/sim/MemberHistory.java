@@ -26,7 +26,7 @@ import org.pdtoolkit.storage.Space;
 
 /**
  * The member lists that the log makes, one after the other, told from what the members store: one
- * chain for all, each link one change, and nobody in it who was removed.
+ * chain for all, each link one change, and no member in it who was removed.
  */
 final class MemberHistory {
     /** How long a removed leader's fence may outlast its removal, with clocks apart. */

@@ -84,7 +84,9 @@ final class Network {
                 : world.between(DELAY_MIN, DELAY_MAX);
     }
 
-    /** {@code node} connects to the others anew: whoever knows that it was removed says so. */
+    /**
+     * {@code node} connects to the others anew: a member that knows that it was removed says so.
+     */
     void greet(Node node) {
         long id = node.memberId();
         for (Node other : List.copyOf(byMember.values())) {

@@ -176,7 +176,7 @@ final class Simulation {
         }
     }
 
-    /** Whoever was removed ends; all others are up and agree on who they are. */
+    /** A member that was removed ends; all others are up and agree on who they are. */
     private void finishMembers() {
         await("members in order", members::isTidy);
         members.stop();

@@ -63,8 +63,8 @@ class SimulationTest {
 
     /**
      * Seeds that show what was found once, if it comes back. 290: an old leader, stuck for a while,
-     * had leases revoked that the new leader had renewed. 1010583: whoever knew that it had been
-     * removed had the longer log, and could not give its vote to the only one left. 1015285: a
+     * had leases revoked that the new leader had renewed. 1010583: a member that knew that it had
+     * been removed had the longer log, and could not give its vote to the only one left. 1015285: a
      * removed leader that could not hand over opened its fence again. 1010655: one ended since a
      * learner knew of its removal, but the only voter did not, and needed its vote. 1004757: one
      * with an old list took a voter for a learner, and did not end.

@@ -9,7 +9,7 @@ import java.util.List;
  * Two network namespaces and a cable between them that can be cut: what is sent then gets lost
  * without a word, as if the other machine had no power. Needs Linux, ip and the right to use it.
  *
- * <p>Cut means that each side sends to a hardware address that nobody has.
+ * <p>Cut means that each side sends to a hardware address that no machine has.
  */
 public final class Cable implements AutoCloseable {
     /** Address of the machine on the left, of the other one. */

@@ -23,7 +23,7 @@ public final class KvWriter implements AutoCloseable {
 
     private final PdEndpoints endpoints;
 
-    /** Nobody else writes there, so that nobody makes up for what is lost. */
+    /** No other client writes there, so that nobody makes up for what is lost. */
     private final ByteString prefix =
             ByteString.copyFromUtf8("failover" + WRITERS.incrementAndGet() + "/");
 

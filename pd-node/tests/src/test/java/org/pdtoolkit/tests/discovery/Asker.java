@@ -19,7 +19,7 @@ import org.pdtoolkit.server.start.discovery.Discovery;
 
 /** Asks as nodes without data do that are started with some flags. Thread: any. */
 final class Asker implements AutoCloseable {
-    /** Peer port of whoever needs no other; nobody opens it. */
+    /** Peer port of a node that needs no other; no process opens it. */
     static final int PORT = 20_001;
 
     private static final int PATIENCE_SECONDS = 60;
@@ -29,7 +29,7 @@ final class Asker implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /**
-     * @param directory where data dirs may be, which nobody creates
+     * @param directory where data dirs may be, which no test creates
      * @param flags of every node
      */
     Asker(Path directory, String... flags) {

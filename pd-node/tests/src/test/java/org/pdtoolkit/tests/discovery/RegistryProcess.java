@@ -58,7 +58,7 @@ final class RegistryProcess implements AutoCloseable {
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext());
     }
 
-    /** Behind TLS; whoever asks has to show a certificate of that authority. */
+    /** Behind TLS; a caller that asks has to show a certificate of that authority. */
     static RegistryProcess secure(Path directory, Certificates certificates, String... flags)
             throws Exception {
         int port = Ports.free(2);

@@ -236,7 +236,7 @@ class JetcdAdminTest {
                 refusal(members.removeMember(learner.getId())));
     }
 
-    /** Where nobody listens. */
+    /** Where no process listens. */
     private static URI peerUrl(String port) {
         String scheme = URI.create(cluster.processes().clientUrls().get(0)).getScheme();
         return URI.create(scheme + "://127.0.0.1:" + port);
@@ -447,14 +447,14 @@ class JetcdAdminTest {
             get(auth.userGrantRole(bytes("node"), bytes("role")));
             get(kv.put(bytes("a/1"), bytes("1")));
             assertEquals(DENIED, refusal(kv.put(bytes("c/1"), bytes("1"))));
-            // Who logs in is whom the token names.
+            // The token names the user who logged in.
             get(users.root().getKVClient().put(bytes("c/1"), bytes("1")));
             get(auth.userDelete(bytes("node")));
             assertEquals(DENIED, refusal(kv.put(bytes("a/1"), bytes("1"))));
         }
     }
 
-    /** Everybody knows it, and nobody has to log in again. */
+    /** Everybody knows it, and no client has to log in again. */
     @Test
     @Order(Integer.MAX_VALUE)
     void aTokenOutlivesTheLeader() throws Exception {

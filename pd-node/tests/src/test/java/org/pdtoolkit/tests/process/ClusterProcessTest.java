@@ -27,7 +27,7 @@ import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 class ClusterProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
-    /** Whoever misses {@link #WRITES_BEHIND} cannot catch up from the log. */
+    /** A member that misses {@link #WRITES_BEHIND} cannot catch up from the log. */
     private static final List<String> FLAGS =
             List.of("--snapshot-count=100", "--snapshot-catchup-entries=20");
 

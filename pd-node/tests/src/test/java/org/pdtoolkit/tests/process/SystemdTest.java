@@ -85,7 +85,9 @@ class SystemdTest {
         }
     }
 
-    /** Otherwise whoever starts three members one after the other never comes to the second. */
+    /**
+     * Otherwise a script that starts three members one after the other never comes to the second.
+     */
     @Test
     void theFirstOfThreeIsReadyWithoutTheOthers() {
         int port = Ports.free(6);

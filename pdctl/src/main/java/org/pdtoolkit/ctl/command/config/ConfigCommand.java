@@ -17,7 +17,7 @@ public final class ConfigCommand {
     static final String FROM_PD = "--from_pd";
     private static final String GET = "get the settings";
 
-    /** Settings of the schedule that have pages of their own, or that nobody should need. */
+    /** Settings of the schedule that have pages of their own, or that no user should need. */
     private static final Set<String> HIDDEN =
             Set.of(
                     "schedulers-v2",

@@ -49,7 +49,7 @@ public final class EventsCommand {
         if (!before.stores().isEmpty()) {
             ended.next(call.client());
         }
-        // That nobody leads is news here, nothing to wait for.
+        // That no member leads is news here, nothing to wait for.
         PdClient client = call.failFastClient();
         boolean answers = true;
         while (true) {

@@ -42,7 +42,7 @@ public final class TopCommand {
         Duration pause = interval == null ? USUAL_INTERVAL : Durations.parse(INTERVAL, interval);
         Console console = call.session().console();
         Connection connection = quick(call.settings().connection());
-        // A client of its own: that nobody leads belongs on the page.
+        // A client of its own: that no member leads belongs on the page.
         PdClient client = new PdClient(connection);
         TsoMeter meter = new TsoMeter(connection);
         boolean live = console.tty().out() && !call.flag(ONCE);

@@ -172,7 +172,7 @@ final class LeaderMove {
         }
     }
 
-    /** Nobody has this name; asks for those that exist. */
+    /** No member has this name; asks for those that exist. */
     static CtlException unknownMember(Invocation call, String name) {
         return unknownMember(name, members(call.client()));
     }

@@ -32,7 +32,9 @@ public final class SchedulerCommand {
 
     private static final String HOT_REGION = "balance-hot-region-scheduler";
 
-    /** Settings of balance-hot-region that nobody should need; pd-ctl does not show them either. */
+    /**
+     * Settings of balance-hot-region that no user should need; pd-ctl does not show them either.
+     */
     private static final Set<String> HOT_REGION_INTERNALS =
             Set.of(
                     "max-zombie-rounds",

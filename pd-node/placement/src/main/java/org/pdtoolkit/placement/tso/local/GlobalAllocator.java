@@ -34,16 +34,16 @@ import org.pdtoolkit.placement.tso.Timestamps;
  * {@link #alone} holds, and global timestamps come straight from the oracle.
  *
  * <p>Otherwise a range of global timestamps is taken from the oracle and every allocator is told to
- * pass its end. Each answers how far it had come. If none had reached the range, nobody else ever
- * gives out any of it: it is larger than every local timestamp before, and smaller than every one
- * after. If one had, a later range is tried. So global timestamps need no suffix, and clients that
- * know nothing of suffixes may use them.
+ * pass its end. Each answers how far it had come. If none had reached the range, no other allocator
+ * ever gives out any of it: it is larger than every local timestamp before, and smaller than every
+ * one after. If one had, a later range is tried. So global timestamps need no suffix, and clients
+ * that know nothing of suffixes may use them.
  *
- * <p>Who has to be asked is whoever holds the key of an allocator. Its member claims the key first,
- * is introduced to the PD leader then, and serves only after that. So a linearizable read of the
- * keys at the beginning of a term, and one at each introduction, miss nobody. An allocator whose
- * key is gone gives out nothing more, and all that it gave out lies in its window: the oracle
- * passes the window's end, and the datacentre is not waited for.
+ * <p>Who has to be asked is the member that holds the key of an allocator. Its member claims the
+ * key first, is introduced to the PD leader then, and serves only after that. So a linearizable
+ * read of the keys at the beginning of a term, and one at each introduction, miss no allocator. An
+ * allocator whose key is gone gives out nothing more, and all that it gave out lies in its window:
+ * the oracle passes the window's end, and the datacentre is not waited for.
  *
  * <p>Thread: owner, except {@link #alone}.
  */
@@ -112,7 +112,7 @@ public final class GlobalAllocator implements Duty {
 
     /**
      * Whether the oracle may be used without asking anybody. To be read after a timestamp was taken
-     * from it: whoever is introduced meanwhile has to pass that one.
+     * from it: an allocator that is introduced meanwhile has to pass that one.
      */
     public boolean alone() {
         return alone;
@@ -139,7 +139,8 @@ public final class GlobalAllocator implements Duty {
         term = entered;
         heededRevision = 0;
         CompletableFuture<Datacentres> read = new CompletableFuture<>();
-        // Whoever claims a key later than this member the leader's has to be introduced to it.
+        // A member that claims a key later than this member the leader's has to be introduced to
+        // it.
         reader.readAllocatorsHere((found, error) -> complete(read, found, error));
         window.enter(
                 entered,
@@ -304,7 +305,7 @@ public final class GlobalAllocator implements Duty {
         window.moveToNow();
         long sum = mine.stream().mapToLong(Request::count).sum();
         long last = window.oracle().allocate(sum);
-        // As of this moment: whoever is introduced later has to pass this range anyway.
+        // As of this moment: an allocator that is introduced later has to pass this range anyway.
         SortedMap<String, Long> targets = new TreeMap<>(asked);
         List<CompletableFuture<PdDatacentres.Passed>> answers =
                 targets.values().stream()

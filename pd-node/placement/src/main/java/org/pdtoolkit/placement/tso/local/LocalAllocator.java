@@ -38,7 +38,7 @@ final class LocalAllocator {
     /** How long members of other datacentres leave a free allocator to those who are there. */
     private static final long STRANGERS_WAIT_NANOS = 3_000 * NANOS_PER_MILLI;
 
-    /** Whoever cannot serve for so long lets others try. */
+    /** A member that cannot serve for so long lets others try. */
     private static final long ENTER_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
     private final AllocatorTools tools;

@@ -41,7 +41,9 @@ public final class LocalAllocators {
     /** How long an allocator stays where it was taken over once its own members are back. */
     private static final long AWAY_NANOS = 10_000 * NANOS_PER_MILLI;
 
-    /** An order to transfer lives so long; nobody else may take the allocator over meanwhile. */
+    /**
+     * An order to transfer lives so long; no other member may take the allocator over meanwhile.
+     */
     private static final long ORDER_SECONDS = 10;
 
     private final AllocatorTools tools;
@@ -225,7 +227,7 @@ public final class LocalAllocators {
 
     // --- answering
 
-    /** Who serves each datacentre, by its name; 0 for nobody. Thread: any. */
+    /** Who serves each datacentre, by its name; 0 for none. Thread: any. */
     public SortedMap<String, Long> holders() {
         SortedMap<String, Long> holders = new TreeMap<>();
         for (Datacentre each : known.byName().values()) {
@@ -330,7 +332,10 @@ public final class LocalAllocators {
                         });
     }
 
-    /** Writes who alone may take the allocator over; whoever holds it sees that and gives it up. */
+    /**
+     * Writes who alone may take the allocator over; the member that holds it sees that and gives it
+     * up.
+     */
     private CompletableFuture<Void> order(String datacentre, long memberId) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         Bytes key = tools.keys().nextAllocator(datacentre);

@@ -26,8 +26,8 @@ public final class SimpleTokens implements TokenService {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * How far ahead of what is applied here a login may be; whoever shows a token from further away
-     * made it up, or must log in again.
+     * How far ahead of what is applied here a login may be; a client that shows a token from
+     * further away made it up, or must log in again.
      */
     private static final long AHEAD_MAX = 5_000;
 
@@ -138,7 +138,7 @@ public final class SimpleTokens implements TokenService {
         logins.values().removeIf(login -> login.user.equals(user));
     }
 
-    /** Nobody asks for a token that was given up: the next login finds it. */
+    /** No client asks for a token that was given up: the next login finds it. */
     private void sweep(long now) {
         if (now - sweptNanos >= SWEEP_NANOS) {
             sweptNanos = now;

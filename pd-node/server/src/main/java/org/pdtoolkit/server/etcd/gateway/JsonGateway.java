@@ -68,7 +68,7 @@ public final class JsonGateway implements HttpHandler {
         return reply.thenApply(answer -> isGone(call) ? GIVEN_UP : answer);
     }
 
-    /** As in etcd, whoever sends no more wants no answer either, though it may be ready. */
+    /** As in etcd, a client that sends no more wants no answer either, though it may be ready. */
     private static boolean isGone(HttpCall call) {
         return call.gone().toCompletableFuture().isDone();
     }

@@ -30,7 +30,7 @@ final class StreamedAnswer<A extends Message> extends ClientCall.Listener<A>
     private final ClientCall<?, A> call;
     private final CompletableFuture<HttpReply> reply;
 
-    /** Lines that nobody has asked for yet: a message, and behind it the end's. */
+    /** Lines that no client has asked for yet: a message, and behind it the end's. */
     private final Queue<String> lines = new ArrayDeque<>();
 
     private Flow.Subscriber<? super List<ByteBuffer>> subscriber;

@@ -23,8 +23,8 @@ import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 
 /**
- * Finds out who calls, and refuses what is not a matter of keys: calls for roots, and calls for
- * whoever has logged in. The rest is decided by the store, in the name of {@link CallIdentity}.
+ * Finds out who calls, and refuses what is not a matter of keys: calls for roots, and calls for a
+ * caller that has logged in. The rest is decided by the store, in the name of {@link CallIdentity}.
  *
  * <p>A token counts before the certificate's name. Source: etcd's {@code server/auth/store.go}.
  * Thread: network loops, or apply for a call that had to wait for its login.

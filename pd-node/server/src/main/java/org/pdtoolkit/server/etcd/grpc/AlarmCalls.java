@@ -14,7 +14,10 @@ import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.AlarmResponse;
 import org.pdtoolkit.wire.etcdserverpb.AlarmType;
 
-/** The alarm call of the Maintenance service. Whoever has logged in may look, roots may change. */
+/**
+ * The alarm call of the Maintenance service. A caller that has logged in may look, roots may
+ * change.
+ */
 final class AlarmCalls {
     private final EtcdBackend backend;
     private final Headers headers;

@@ -336,7 +336,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
         return access.passwords().hash(password);
     }
 
-    /** A hash that the client made itself, in base 64; without any, nobody can log in. */
+    /** A hash that the client made itself, in base 64; without any, no client can log in. */
     private static String hashGiven(String encoded) {
         try {
             return new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII);

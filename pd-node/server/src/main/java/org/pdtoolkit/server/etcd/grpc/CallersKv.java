@@ -13,8 +13,9 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * The store in the name of whoever makes the present call: what the services work with. A service
- * that goes on with a call on another thread takes {@link #as} of its {@link CallIdentity} along.
+ * The store in the name of the caller that makes the present call: what the services work with. A
+ * service that goes on with a call on another thread takes {@link #as} of its {@link CallIdentity}
+ * along.
  */
 final class CallersKv implements EtcdKv {
     private final EtcdKv kv;

@@ -84,7 +84,7 @@ final class LeaderCalls {
                                                     : CompletableFuture.failedFuture(failure));
         }
 
-        /** {@code null} while nobody can be asked. */
+        /** {@code null} while no member can be asked. */
         private CompletableFuture<T> asked() {
             long leader = consensus.leaderId();
             if (leader == consensus.memberId()) {

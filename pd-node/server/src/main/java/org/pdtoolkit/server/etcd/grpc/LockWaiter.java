@@ -28,7 +28,7 @@ final class LockWaiter {
     /** What all entries need. */
     record Tools(
             EtcdKv kv, ReadPool reads, LeaseGrpcService leases, ScheduledExecutorService timer) {
-        /** In the name of whoever makes the present call, wherever it goes on. */
+        /** In the name of the caller that makes the present call, wherever it goes on. */
         Tools mine() {
             EtcdKv callers = kv.as(CallIdentity.current());
             return new Tools(callers, reads.of(callers), leases, timer);

@@ -19,7 +19,7 @@ import org.pdtoolkit.placement.gc.GcState;
 
 /**
  * Reads and changes the state of one scope. A change is read, decided and written before the next
- * one begins; the revision key makes sure that nobody else wrote in between.
+ * one begins; the revision key makes sure that no other member wrote in between.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with what a
  * decision throws.

@@ -54,7 +54,7 @@ public final class AllocatorCalls implements PdCalls {
                 .thenApply(passed -> response(passed, request.getSkipCheck()));
     }
 
-    /** Who skips the check does not expect to hear how far the allocators had come. */
+    /** A caller that skips the check does not expect to hear how far the allocators had come. */
     private static SyncMaxTSResponse response(Passed passed, boolean skipCheck) {
         SyncMaxTSResponse.Builder response =
                 SyncMaxTSResponse.newBuilder().addAllSyncedDcs(passed.datacentres());

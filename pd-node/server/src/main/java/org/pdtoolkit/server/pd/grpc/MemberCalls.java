@@ -58,7 +58,7 @@ public final class MemberCalls implements PdCalls {
 
     /**
      * While an allocator moves, clients are told who had it: that one refuses, and they ask again.
-     * PD's Go client ends its whole process when a datacentre that it uses has nobody (client-go
+     * PD's Go client ends its whole process when a datacentre that it uses has no member (client-go
      * 2.0.7).
      */
     private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {

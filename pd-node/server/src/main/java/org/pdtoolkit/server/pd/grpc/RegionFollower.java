@@ -43,7 +43,7 @@ public final class RegionFollower implements AutoCloseable {
 
     private long followed;
 
-    /** Null while nobody is followed. */
+    /** Null while no leader is followed. */
     private volatile Stream stream;
 
     /**

@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 /**
  * One {@code RegionHeartbeat} stream. A report has no answer; only what PD has to tell the store is
  * sent. A bad report does not end the stream, that this member cannot take any does; but not while
- * nobody leads: this member may well go on, and all stores would connect anew.
+ * no member leads: this member may well go on, and all stores would connect anew.
  *
  * <p>Reports are taken as they come off the wire, see {@link WireStream}. When more come than can
  * be dealt with they wait here, and in the end the store does.

@@ -48,7 +48,7 @@ public final class ReplicationMode {
 
     private final LongAdder ticks = new LongAdder();
 
-    /** A change of the state under way; whoever asks for the status waits for it. */
+    /** A change of the state under way; a caller that asks for the status waits for it. */
     private volatile CompletableFuture<Void> entering = CompletableFuture.completedFuture(null);
 
     /** The term that was looked at last, and since when. Thread: "regions". */

@@ -95,7 +95,7 @@ public final class ResourceGroups implements Duty {
                         GroupId.KEYSPACE_SETTINGS,
                         GroupId.STATES,
                         GroupId.KEYSPACE_STATES);
-        // What leaders before have written is applied here, and nobody else writes.
+        // What leaders before have written is applied here, and no other member writes.
         List<Op> reads = new ArrayList<>();
         prefixes.forEach(prefix -> reads.add(all(prefix)));
         reads.add(Op.Range.of(ControllerSettings.KEY).asSerializable());
@@ -188,8 +188,8 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * Writes and reads a group that nobody sees. The first time takes many times as long, and a new
-     * leader cannot serve before it has read the real ones.
+     * Writes and reads a group that no client sees. The first time takes many times as long, and a
+     * new leader cannot serve before it has read the real ones.
      */
     public static void rehearse() {
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);

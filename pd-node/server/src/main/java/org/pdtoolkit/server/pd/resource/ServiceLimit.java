@@ -1,8 +1,8 @@
 package org.pdtoolkit.server.pd.resource;
 
 /**
- * What all groups of a keyspace together get in a second, whatever their own limits say. Nobody may
- * borrow from the future, as a client can with the limit of its group.
+ * What all groups of a keyspace together get in a second, whatever their own limits say. No client
+ * may borrow from the future, as a client can with the limit of its group.
  *
  * <p>Source: PD's {@code pkg/mcs/resourcemanager/server/service_limit.go}.
  *

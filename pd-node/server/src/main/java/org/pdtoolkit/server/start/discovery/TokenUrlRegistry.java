@@ -195,7 +195,7 @@ final class TokenUrlRegistry implements Registry {
             return;
         }
         try {
-            // Nothing, if the body has been read; else whoever reads it fails.
+            // Nothing, if the body has been read; else the thread that reads it fails.
             exchange.join().body().close();
         } catch (IOException e) {
             LOG.debug("an answer that took too long", e);

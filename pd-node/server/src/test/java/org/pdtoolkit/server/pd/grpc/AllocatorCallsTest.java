@@ -129,7 +129,7 @@ class AllocatorCallsTest {
         assertEquals(0, members.getTsoAllocatorLeadersOrThrow("dc-2").getMemberId());
     }
 
-    /** PD's Go client panics when a datacentre that it uses has nobody. */
+    /** PD's Go client panics when a datacentre that it uses has no member. */
     @Test
     void whileAnAllocatorMovesMembersNameWhoHadIt() {
         serveDatacentres();

@@ -99,7 +99,7 @@ public final class ScriptedCluster implements AutoCloseable {
                 Optional.of(new PdApi(node.placement, client, name, timer)));
     }
 
-    /** Takes a member out of everyone's list; false when nobody has that id. */
+    /** Takes a member out of everyone's list; false when no member has that id. */
     private boolean remove(long id) {
         boolean found = false;
         for (Node node : nodes.values()) {
@@ -150,7 +150,7 @@ public final class ScriptedCluster implements AutoCloseable {
                         });
     }
 
-    /** Makes a member the leader everywhere; an unknown name leaves nobody leading. */
+    /** Makes a member the leader everywhere; an unknown name leaves no member leading. */
     void lead(String leader) {
         Optional<Member> member =
                 members().stream().filter(candidate -> candidate.name().equals(leader)).findFirst();

@@ -167,7 +167,7 @@ public final class SimulatedDisk {
 
     /**
      * Every file and directory (with a slash at its end) with its bytes, if nothing of it can be
-     * lost any more. Whoever opens two disks that are equal in this meets the same.
+     * lost any more. A caller that opens two disks that are equal in this meets the same.
      */
     public synchronized Optional<Map<String, Bytes>> settled() {
         Map<String, Bytes> all = new HashMap<>();
