@@ -59,10 +59,12 @@
     <test.excluded.groups>long</test.excluded.groups>
     <!-- Processes that share the test classes of a module. -->
     <test.forks>1</test.forks>
-    <test.jvm.brief>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
+    <!-- Only Linux has the large pages. A small metaspace would set off full collections. -->
+    <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
+    <test.jvm.brief>${test.jvm.memory} -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
     <test.jvm.arguments>${test.jvm.brief}</test.jvm.arguments>
     <!-- For modules whose tests compute for long enough to gain from the JVM's second compiler. -->
-    <test.jvm.computing>-XX:+UseSerialGC -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Dpd.verify=true</test.jvm.computing>
+    <test.jvm.computing>${test.jvm.memory} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Dpd.verify=true</test.jvm.computing>
   </properties>
 
   <dependencyManagement>
