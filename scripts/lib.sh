@@ -102,7 +102,8 @@ find_node_flags() {
         defaults+=' -XX:+UseTransparentHugePages'
     fi
     read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=5 ${PD_NODE_JAVA_OPTS:-$defaults}"
-    jvm_flags+=(-XX:CompileCommand=quiet)
+    # The loops that read jars at the start are not worth the optimising compiler.
+    jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
