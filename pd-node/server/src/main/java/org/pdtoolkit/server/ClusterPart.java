@@ -287,9 +287,11 @@ final class ClusterPart implements Part {
 
     /** Once there is a cluster whose stores may all report at the same time, here or later here. */
     private void warmUp() {
-        if (!warm && (placement.bootstrapped() || cluster.regions().size() > 0)) {
+        if (!warm
+                && disk.loaded().isDone()
+                && (placement.bootstrapped() || cluster.regions().size() > 0)) {
             warm = true;
-            WarmUp.start(() -> stopped);
+            WarmUp.start(() -> stopped, cluster::regions);
         }
     }
 

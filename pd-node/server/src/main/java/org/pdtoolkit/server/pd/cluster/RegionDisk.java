@@ -2,6 +2,7 @@ package org.pdtoolkit.server.pd.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import org.pdtoolkit.storage.StorageException;
 public final class RegionDisk {
     private static final Logger LOG = LogManager.getLogger(RegionDisk.class);
     private static final long PAUSE_MILLIS = 1_000;
-    private static final int LOADED_AT_ONCE = 10_000;
+    private static final int LOADED_AT_ONCE = 100_000;
+    private static final int HEAP_CHECK_EVERY = 10_000;
 
     /** Some 550 bytes live in the heap; the collector needs half as much again. */
     private static final long REGION_BYTES = 850;
@@ -139,14 +141,14 @@ public final class RegionDisk {
                                 return;
                             }
                             some.add(region);
-                            if (some.size() == LOADED_AT_ONCE) {
-                                loadedCount += LOADED_AT_ONCE;
+                            if (++loadedCount % HEAP_CHECK_EVERY == 0) {
                                 watchHeap(loadedCount);
-                                found.accept(List.copyOf(some));
-                                some.clear();
+                            }
+                            if (some.size() == LOADED_AT_ONCE) {
+                                handIn(some);
                             }
                         });
-        found.accept(List.copyOf(some));
+        handIn(some);
         result.damage()
                 .ifPresent(
                         damage ->
@@ -157,6 +159,15 @@ public final class RegionDisk {
         if (result.regions() > 0) {
             LOG.info("regions read from disk count={}", result.regions());
         }
+    }
+
+    /**
+     * In the order of their keys: the index then finds most of its path in the processor's cache.
+     */
+    private void handIn(List<Region> some) {
+        some.sort(Comparator.comparing(Region::startKey));
+        found.accept(List.copyOf(some));
+        some.clear();
     }
 
     private void watchHeap(long count) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
@@ -37,24 +38,33 @@ public final class WarmUp implements Runnable {
     private static final int STORES = 10;
     private static final int AT_ONCE = 100;
 
+    /** So many pauses more while the real regions change: that work needs the processors first. */
+    private static final int BUSY_PAUSES = 20;
+
     private final Scheduling scheduling =
             new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(1)));
     private final RegionReport report = new RegionReport();
     private final BooleanSupplier stopped;
+    private final Supplier<RegionReads> real;
     private final long pauseMillis;
     private int reports;
 
     /** What clients would see. */
     private RegionReads shown;
 
-    WarmUp(BooleanSupplier stopped, long pauseMillis) {
+    WarmUp(BooleanSupplier stopped, Supplier<RegionReads> real, long pauseMillis) {
+        this.real = real;
         this.stopped = stopped;
         this.pauseMillis = pauseMillis;
     }
 
-    /** Begins, and goes on until it is warm or {@code stopped}. */
-    public static void start(BooleanSupplier stopped) {
-        Thread thread = new Thread(new WarmUp(stopped, 10), "warm-up");
+    /**
+     * Begins, and goes on until it is warm or {@code stopped}.
+     *
+     * @param real the member's regions; another snapshot after each change
+     */
+    public static void start(BooleanSupplier stopped, Supplier<RegionReads> real) {
+        Thread thread = new Thread(new WarmUp(stopped, real, 10), "warm-up");
         thread.setDaemon(true);
         thread.start();
     }
@@ -69,12 +79,20 @@ public final class WarmUp implements Runnable {
                     reports++;
                 }
                 shown = scheduling.cluster().regions().snapshot();
-                Thread.sleep(pauseMillis);
+                rest();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             throw new IllegalStateException("a report of its own", e);
+        }
+    }
+
+    private void rest() throws InterruptedException {
+        RegionReads before = real.get();
+        Thread.sleep(pauseMillis);
+        if (real.get() != before) {
+            Thread.sleep(BUSY_PAUSES * pauseMillis);
         }
     }
 

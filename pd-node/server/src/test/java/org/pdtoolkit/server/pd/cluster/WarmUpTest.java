@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.RegionIndex;
 
 class WarmUpTest {
     @Test
     void itTakesItsReportsInAndEnds() {
-        WarmUp warmUp = new WarmUp(() -> false, 0);
+        WarmUp warmUp = new WarmUp(() -> false, new RegionIndex()::snapshot, 0);
         warmUp.run();
         assertEquals(5_000, warmUp.regions().size());
         assertEquals(5_000, warmUp.regions().reported());
@@ -23,7 +24,7 @@ class WarmUpTest {
 
     @Test
     void itEndsWithTheNode() {
-        WarmUp warmUp = new WarmUp(() -> true, 10_000);
+        WarmUp warmUp = new WarmUp(() -> true, new RegionIndex()::snapshot, 10_000);
         warmUp.run();
         assertEquals(0, warmUp.regions().size());
     }
