@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -96,17 +95,32 @@ class NodeRuntimeTest {
             ReplicatedKv kv = cluster.leader().kv();
             long lease = get(kv.leaseGrant(0, 3)).id();
             assertEquals(3, get(kv.leaseKeepAlive(lease)).ttl(), "its clock runs");
-            CountDownLatch begun = new CountDownLatch(1);
-            CompletableFuture<Void> slow =
-                    kv.put(Op.Put.of(Bytes.utf8("key"), Bytes.EMPTY))
-                            .thenRun(
-                                    () -> {
-                                        begun.countDown();
-                                        LockSupport.parkNanos(4_000_000_000L);
-                                    });
-            begun.await();
+            CompletableFuture<Void> slow = holdUpApplying(kv, lease);
             assertEquals(3, get(kv.leaseKeepAlive(lease)).ttl());
             get(slow);
+        }
+    }
+
+    /** Returns once the apply thread has begun to rest for longer than the lease lives. */
+    private static CompletableFuture<Void> holdUpApplying(ReplicatedKv kv, long lease)
+            throws Exception {
+        Thread test = Thread.currentThread();
+        while (true) {
+            CompletableFuture<Boolean> held = new CompletableFuture<>();
+            Runnable rest =
+                    () -> {
+                        // After a put that is done already, this runs on the test's thread.
+                        held.complete(Thread.currentThread() != test);
+                        if (held.join()) {
+                            LockSupport.parkNanos(4_000_000_000L);
+                        }
+                    };
+            CompletableFuture<Void> slow =
+                    kv.put(Op.Put.of(Bytes.utf8("key"), Bytes.EMPTY)).thenRun(rest);
+            if (get(held)) {
+                return slow;
+            }
+            get(kv.leaseKeepAlive(lease));
         }
     }
 
