@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
@@ -163,6 +164,11 @@ public final class Patrol {
     }
 
     private void look(Region region, Trail trail) {
+        Operator running = operators.get(region.id());
+        if (running != null && check.holdsUpRepair(running, region)) {
+            check.couldNotSplit(region.id());
+            operators.cancel(region.id(), CancelReason.TIMEOUT);
+        }
         if (operators.get(region.id()) != null) {
             check.pending().remove(region.id());
             return;

@@ -97,10 +97,7 @@ public final class RegionCheck {
             operator = split.check(region, trail);
         }
         if (operator == null) {
-            operator =
-                    cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
-                            ? checkRules(region, trail)
-                            : checkReplicas(region, trail);
+            operator = repair(region, trail);
         }
         if (operator != null) {
             return List.of(operator);
@@ -111,6 +108,17 @@ public final class RegionCheck {
         }
         List<Operator> found = checkAffinity(region, trail);
         return found.isEmpty() ? checkMerge(region, trail) : found;
+    }
+
+    /** Whether the region could be repaired but for a split that its store does not make. */
+    boolean holdsUpRepair(Operator running, Region region) {
+        return split.isIgnored(running) && repair(region, Trail.SILENT) != null;
+    }
+
+    private Operator repair(Region region, Trail trail) {
+        return cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                ? checkRules(region, trail)
+                : checkReplicas(region, trail);
     }
 
     private Operator checkRules(Region region, Trail trail) {

@@ -27,6 +27,11 @@ final class SplitChecker {
      */
     private static final long RETRY_MILLIS = 600_000;
 
+    /** A store that can split at a key does so within a second, and has been asked twice by now. */
+    private static final long PATIENCE_MILLIS = 10_000;
+
+    private static final String AT_LABELS = "labeler-split-region";
+
     private final Cluster cluster;
 
     /** When regions could not be split, the oldest first. */
@@ -45,6 +50,12 @@ final class SplitChecker {
         failures.put(regionId, cluster.now());
     }
 
+    /** Whether a running operator is a split at labels that its store does not seem to make. */
+    boolean isIgnored(Operator running) {
+        return running.description().equals(AT_LABELS)
+                && cluster.now() - running.startedAt() >= PATIENCE_MILLIS;
+    }
+
     /** Null when the region is all of one kind, or could not be split at its labels just now. */
     Operator check(Region region, Trail trail) {
         if (cluster.labels().splits(region.span())) {
@@ -53,11 +64,7 @@ final class SplitChecker {
                 trail.passedOver(NAME, Reason.REGION_NOT_SPLIT, region.id(), 0);
                 return null;
             }
-            return split(
-                    region,
-                    "labeler-split-region",
-                    cluster.labels().splitKeys(region.span()),
-                    trail);
+            return split(region, AT_LABELS, cluster.labels().splitKeys(region.span()), trail);
         }
         if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
                 && cluster.rules().splits(region.span())) {

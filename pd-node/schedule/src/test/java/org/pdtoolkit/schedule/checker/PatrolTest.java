@@ -21,6 +21,8 @@ import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.Rule;
 
 class PatrolTest {
@@ -78,6 +80,32 @@ class PatrolTest {
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         assertEquals(200, ticks(patrol, 200, () -> true));
         assertEquals(200, patrol.check().fits(), "each of them once");
+    }
+
+    /** Unistore cannot split at a key, and every cluster has a label for its default keyspace. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1*      | true  | add-rule-peer
+                    1*,2,3L | true  | fix-peer-role
+                    1*,2    | false | make-up-replica
+                    # nothing else is to be done: the store may take its time
+                    1*,2,3  | true  | labeler-split-region
+                    """)
+    void aSplitThatTheStoreIgnoresHoldsUpNoRepair(String peers, boolean rules, String next) {
+        scenario.with(Setting.ENABLE_PLACEMENT_RULES, rules);
+        KeySpan labelled = new KeySpan(Bytes.utf8("b"), Bytes.utf8("d"));
+        cluster.labels(
+                RegionLabels.NONE.with(List.of(), List.of(LabelRule.of("l", "k", "v", labelled))));
+        put(1, 2, peers);
+        Operators operators = new Operators(cluster);
+        Patrol patrol = new Patrol(cluster, operators);
+        ticks(patrol, 990);
+        assertEquals("labeler-split-region", operators.get(1).description());
+        ticks(patrol, 20);
+        assertEquals(next, operators.get(1).description());
     }
 
     @Test
