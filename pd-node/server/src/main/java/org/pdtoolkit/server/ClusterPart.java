@@ -165,6 +165,10 @@ final class ClusterPart implements Part {
                         "Region heartbeats that came and were not taken in yet.",
                         cluster::reportsWaiting)
                 .counter(
+                        "pd_region_reports_shed_total",
+                        "Region heartbeats with no news but size and load, dropped under overload.",
+                        cluster::reportsShed)
+                .counter(
                         "pd_store_messages_dropped_total",
                         "Messages for stores that had no heartbeat stream, or did not read it.",
                         streams::dropped);

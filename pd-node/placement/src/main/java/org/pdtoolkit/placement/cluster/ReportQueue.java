@@ -3,6 +3,7 @@ package org.pdtoolkit.placement.cluster;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
@@ -10,7 +11,11 @@ import org.pdtoolkit.schedule.region.Region;
  * brings them asks for room before the next one, which bounds them without losing any: all stores
  * report at once to a new leader, and a region lost then would be unknown for a minute.
  *
- * <p>Thread: any; the monitor is held for a few instructions.
+ * <p>When the owner has not caught up for a long time, waiting is no answer: stores would fall ever
+ * further behind, and splits and new leaders with them. Room is then made by shedding the oldest
+ * routine reports, which tell only size and load of a region.
+ *
+ * <p>Thread: any; the monitor is held for microseconds.
  */
 final class ReportQueue {
     /**
@@ -21,30 +26,53 @@ final class ReportQueue {
 
     static final int TAKEN_AT_ONCE_MAX = 512;
 
-    private final ArrayDeque<Region> waiting = new ArrayDeque<>();
+    /** Longer than a million reports take, and short beside the minute between two of a region. */
+    static final long OVERLOAD_NANOS = 10_000_000_000L;
+
+    private record Report(Region region, boolean routine) {}
+
+    private final LongSupplier nanos;
+    private final ArrayDeque<Report> waiting = new ArrayDeque<>();
 
     /** Whether somebody is about to take. */
     private boolean announced;
 
+    /** When the owner had caught up last. */
+    private long announcedNanos;
+
+    private long shed;
+
     /** Who waits for room. */
     private List<Runnable> held = new ArrayList<>();
 
-    /** True when the caller has to see to it that somebody takes. */
-    synchronized boolean add(Region region) {
-        waiting.add(region);
-        boolean first = !announced;
-        announced = true;
-        return first;
+    /**
+     * @param nanos a monotonic clock
+     */
+    ReportQueue(LongSupplier nanos) {
+        this.nanos = nanos;
     }
 
-    synchronized boolean hasRoom() {
-        return waiting.size() < FULL;
+    /**
+     * @param routine whether the report may be shed
+     * @return true when the caller has to see to it that somebody takes
+     */
+    synchronized boolean add(Region region, boolean routine) {
+        waiting.add(new Report(region, routine));
+        if (announced) {
+            return false;
+        }
+        announced = true;
+        announcedNanos = nanos.getAsLong();
+        return true;
     }
 
     /** Runs {@code next} when there is room for another report: as a rule at once. */
     void whenRoom(Runnable next) {
         synchronized (this) {
-            if (!hasRoom()) {
+            if (waiting.size() >= FULL && nanos.getAsLong() - announcedNanos >= OVERLOAD_NANOS) {
+                shedOldest();
+            }
+            if (waiting.size() >= FULL) {
                 held.add(next);
                 return;
             }
@@ -52,11 +80,25 @@ final class ReportQueue {
         next.run();
     }
 
+    /** Drops the routine ones of the older half. */
+    private void shedOldest() {
+        ArrayDeque<Report> kept = new ArrayDeque<>();
+        for (int i = 0; i < FULL / 2; i++) {
+            Report oldest = waiting.remove();
+            if (oldest.routine()) {
+                shed++;
+            } else {
+                kept.push(oldest);
+            }
+        }
+        kept.forEach(waiting::push);
+    }
+
     synchronized List<Region> take() {
         int count = Math.min(waiting.size(), TAKEN_AT_ONCE_MAX);
         List<Region> some = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            some.add(waiting.poll());
+            some.add(waiting.remove().region());
         }
         return some;
     }
@@ -69,6 +111,10 @@ final class ReportQueue {
 
     synchronized int waiting() {
         return waiting.size();
+    }
+
+    synchronized long shed() {
+        return shed;
     }
 
     /** Lets those go on who wait for room, if there is enough for many reports. */

@@ -62,7 +62,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private final List<RecordReader> readers;
     private final ClusterListener listener;
     private final RegionIndex regions = new RegionIndex();
-    private final ReportQueue reports = new ReportQueue();
+    private final ReportQueue reports;
 
     /** The term in which the cluster is to run here; null for none. */
     private Term wanted;
@@ -108,6 +108,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         this.chance = chance;
         this.readers = List.copyOf(readers);
         this.listener = listener;
+        this.reports = new ReportQueue(time::monotonicNanos);
     }
 
     @Override
@@ -325,7 +326,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
 
     @Override
     public void report(Region region) {
-        if (reports.add(region)) {
+        if (reports.add(region, published.isRoutine(region))) {
             owner.execute(this::takeReports);
         }
     }
@@ -338,6 +339,11 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     /** How many reports came and were not taken in yet. Thread: any. */
     public int reportsWaiting() {
         return reports.waiting();
+    }
+
+    /** How many routine reports were dropped under overload. Thread: any. */
+    public long reportsShed() {
+        return reports.shed();
     }
 
     /** Gives up ids that were fetched for new peers: others may have them. Thread: any. */

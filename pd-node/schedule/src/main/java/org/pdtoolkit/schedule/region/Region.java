@@ -186,8 +186,19 @@ public final class Region {
                 && samePeerIds(pendingPeers, other.pendingPeers);
     }
 
+    /** Whether at most size, load, the term and the time that a peer has been down differ. */
+    boolean sameButForLoad(Region other) {
+        return sameKeys(other)
+                && epoch().equals(other.epoch())
+                && rest().equals(other.rest())
+                && peers.equals(other.peers)
+                && sameLeader(other)
+                && sameTroubles(other)
+                && details().equals(other.details());
+    }
+
     /** Whether the same peers are down and pending, no matter for how long. */
-    boolean sameTroubles(Region other) {
+    private boolean sameTroubles(Region other) {
         return samePeerIds(pendingPeers, other.pendingPeers)
                 && downPeers.size() == other.downPeers.size()
                 && downPeers.stream().allMatch(down -> other.down(down.peer().id()) != null);

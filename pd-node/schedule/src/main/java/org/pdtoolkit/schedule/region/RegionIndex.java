@@ -83,13 +83,7 @@ public final class RegionIndex extends Regions {
         Region known = get(report.id());
         return known == null
                 || reported(known) != reported(report)
-                || !known.sameKeys(report)
-                || !known.epoch().equals(report.epoch())
-                || !known.rest().equals(report.rest())
-                || !known.peers().equals(report.peers())
-                || !known.sameLeader(report)
-                || !known.sameTroubles(report)
-                || !known.details().equals(report.details())
+                || !known.sameButForLoad(report)
                 || !known.flow().similar(report.flow(), flowUnit);
     }
 

@@ -35,6 +35,15 @@ public interface RegionReads {
     /** Whether a store reported the region since this member leads. */
     boolean reported(Region region);
 
+    /** Whether a report tells at most the size and load of a region that has reported before. */
+    default boolean isRoutine(Region report) {
+        Region known = get(report.id());
+        return known != null
+                && reported(known)
+                && known.term() == report.term()
+                && known.sameButForLoad(report);
+    }
+
     /** How many regions hold any key of {@code span}; quick however many they are. */
     int count(KeySpan span);
 

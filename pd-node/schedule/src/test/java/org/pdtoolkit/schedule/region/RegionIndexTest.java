@@ -140,6 +140,21 @@ class RegionIndexTest {
 
     /** So a lower term is taken after a higher one that came with nothing else. */
     @Test
+    void onlyOtherSizeOrLoadOfARegionThatHasReportedIsRoutine() {
+        Region known = report(5, 3, 7, 10).toBuilder().reported(true).build();
+        assertFalse(index.isRoutine(known));
+        index.put(known);
+        assertTrue(index.snapshot().isRoutine(report(5, 3, 7, 90)));
+        assertFalse(index.isRoutine(report(6, 3, 7, 10)));
+        assertFalse(index.isRoutine(report(5, 4, 7, 10)));
+        assertFalse(index.isRoutine(report(5, 3, 8, 10)));
+        assertFalse(index.isRoutine(known.toBuilder().pending(known.leader()).build()));
+        assertFalse(index.isRoutine(known.toBuilder().down(known.leader(), 5).build()));
+        index.forgetReports();
+        assertFalse(index.snapshot().isRoutine(known), "a new leader has to hear of all");
+    }
+
+    @Test
     void aNewTermAloneIsNoNews() {
         Region known = report(5, 3, 7, 10);
         assertTrue(index.isNews(known, 1_000));
