@@ -229,26 +229,34 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
+          <dependencies>
+            <!-- On the processor path Error Prone would be loaded anew for each compilation. -->
+            <dependency>
+              <groupId>org.codehaus.plexus</groupId>
+              <artifactId>plexus-compiler-javac-errorprone</artifactId>
+              <version>2.15.0</version>
+            </dependency>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${errorprone.version}</version>
+            </dependency>
+          </dependencies>
           <configuration>
+            <compilerId>javac-with-errorprone</compilerId>
+            <proc>none</proc>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- "processing" would only complain that no annotation of a library has a processor. -->
-              <arg>-Xlint:all,-processing,-classfile</arg>
+              <arg>-Xlint:all,-classfile</arg>
               <arg>-Werror</arg>
               <!-- Joining strings through invokedynamic builds classes at first use: at a start, in a failover. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.*</arg>
+              <arg>-XepDisableAllWarnings</arg>
+              <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -351,7 +359,6 @@
               <version>1.28.0</version>
               <style>AOSP</style>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
         <executions>

@@ -34,8 +34,10 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Not ours: the code that JMH generates is held to no style. -->
+          <compilerId>javac</compilerId>
+          <proc combine.self="override"/>
           <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>
