@@ -17,7 +17,7 @@
 
   <properties>
     <!-- Everything else has been tested by then, or soon will be: a core has time. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -243,6 +243,7 @@ class WatchDeliveryTest {
             assertFalse(events.isEmpty());
             assertTrue(revision >= told, "the revision went back");
             told = revision;
+            int checked = seen.size();
             for (Event event : events) {
                 long at = event.pair().modRevision();
                 assertTrue(at <= revision);
@@ -258,7 +259,7 @@ class WatchDeliveryTest {
                 seen.add(event);
             }
             // Never part of a revision.
-            requireSeenUpTo(events.get(events.size() - 1).pair().modRevision());
+            requireSeen(checked, events.get(events.size() - 1).pair().modRevision());
         }
 
         @Override
@@ -272,9 +273,15 @@ class WatchDeliveryTest {
 
         /** Everything up to {@code revision} that it wants and no more, unless it has ended. */
         void requireSeenUpTo(long revision) {
+            requireSeen(0, revision);
+        }
+
+        /** The same for what follows so many events, which end with a whole revision. */
+        private void requireSeen(int checked, long revision) {
+            long from = checked == 0 ? first : seen.get(checked - 1).pair().modRevision() + 1;
             List<KeyValue> expected = new ArrayList<>();
             run.changes
-                    .subMap(Math.max(0, first), true, Math.max(first, revision), true)
+                    .subMap(Math.max(0, from), true, Math.max(from, revision), true)
                     .forEach(
                             (at, made) -> {
                                 for (Change change : made) {
@@ -283,7 +290,8 @@ class WatchDeliveryTest {
                                     }
                                 }
                             });
-            List<KeyValue> found = seen.stream().map(Event::pair).toList();
+            List<KeyValue> found =
+                    seen.subList(checked, seen.size()).stream().map(Event::pair).toList();
             if (cancelled || compacted != 0) {
                 assertEquals(expected.subList(0, Math.min(found.size(), expected.size())), found);
             } else {

@@ -27,6 +27,9 @@ final class SimKv implements ReplicatedKv {
     private final SimNode node;
     private final Deque<Runnable> news = new ArrayDeque<>();
 
+    /** How many of them would have arrived by now. */
+    private int newsDue;
+
     /** The only term in which requests take effect, with the member as its leader; 0 for any. */
     private final long term;
 
@@ -187,10 +190,18 @@ final class SimKv implements ReplicatedKv {
     }
 
     private void deliverNext() {
-        if (node.cut) {
-            world.at(10 * World.MILLI, this::deliverNext);
-        } else {
+        if (++newsDue == 1) {
+            deliverDue();
+        }
+    }
+
+    private void deliverDue() {
+        while (newsDue > 0 && !node.cut) {
             node.onNetwork(news.remove());
+            newsDue--;
+        }
+        if (newsDue > 0) {
+            world.at(10 * World.MILLI, this::deliverDue);
         }
     }
 

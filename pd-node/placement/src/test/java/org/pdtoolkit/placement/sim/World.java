@@ -1,6 +1,5 @@
 package org.pdtoolkit.placement.sim;
 
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
@@ -9,12 +8,17 @@ public final class World {
     public static final long MILLI = 1_000_000L;
     public static final long SECOND = 1_000 * MILLI;
 
-    private record Event(long atNanos, long order, Runnable task) {}
+    private record Event(long atNanos, long order, Runnable task) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            return atNanos == other.atNanos
+                    ? Long.compare(order, other.order)
+                    : Long.compare(atNanos, other.atNanos);
+        }
+    }
 
     public final SplittableRandom random;
-    private final PriorityQueue<Event> queue =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private long nowNanos;
     private long order;
     private int depth;

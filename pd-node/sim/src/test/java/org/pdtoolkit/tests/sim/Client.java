@@ -80,7 +80,12 @@ abstract class Client {
         world.at(
                 PATIENCE,
                 "patience",
-                () -> once.accept(null, new IllegalStateException("no answer")));
+                () -> {
+                    // Nearly all are answered, and a stack trace costs more than a call.
+                    if (!over[0]) {
+                        once.accept(null, new IllegalStateException("no answer"));
+                    }
+                });
     }
 
     private <T> void send(

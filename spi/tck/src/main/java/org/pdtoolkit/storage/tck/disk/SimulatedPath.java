@@ -174,7 +174,8 @@ final class SimulatedPath implements Path {
     @Override
     public URI toUri() {
         try {
-            String authority = Long.toString(fileSystem.id());
+            // A bare number would first be tried as an IP address, at the price of an exception.
+            String authority = "disk" + fileSystem.id();
             String path = toAbsolutePath().toString();
             return new URI(SimulatedProvider.SCHEME, authority, path, null, null);
         } catch (URISyntaxException e) {
