@@ -24,15 +24,26 @@ public final class FailoverBench {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
     private static final int COUNT_MAX = 64;
 
+    /** Enough for the members to have settled when the next time is taken. */
+    public static final int ANSWERS_BETWEEN = 200;
+
     /**
      * What to do with the leader, and how.
      *
      * @param countMax timestamps that a request asks for at most
+     * @param answersBetween that each client gets between two faults; five times as many at first
      * @param beforeKill told how many were killed before
      */
-    public record Plan(int kills, int pauses, int transfers, int countMax, IntConsumer beforeKill) {
-        public Plan(int kills, int pauses, int transfers) {
-            this(kills, pauses, transfers, COUNT_MAX, killed -> {});
+    public record Plan(
+            int kills,
+            int pauses,
+            int transfers,
+            int countMax,
+            int answersBetween,
+            IntConsumer beforeKill) {
+        /** For tests: what can go wrong does so at a fault, and times are not looked at. */
+        public Plan(int kills, int pauses, int transfers, IntConsumer beforeKill) {
+            this(kills, pauses, transfers, COUNT_MAX, 40, beforeKill);
         }
     }
 
@@ -101,10 +112,12 @@ public final class FailoverBench {
     }
 
     private final LocalCluster cluster;
+    private final Plan plan;
     private final List<TsoClient> clients = new ArrayList<>();
 
-    private FailoverBench(LocalCluster cluster) {
+    private FailoverBench(LocalCluster cluster, Plan plan) {
         this.cluster = cluster;
+        this.plan = plan;
     }
 
     /**
@@ -122,19 +135,19 @@ public final class FailoverBench {
     /** Runs it on a cluster that is up, and leaves it so. */
     public static Result run(LocalCluster cluster, Plan plan) {
         cluster.awaitLeader(PATIENCE);
-        return new FailoverBench(cluster).measure(plan);
+        return new FailoverBench(cluster, plan).measure();
     }
 
-    private Result measure(Plan plan) {
+    private Result measure() {
         KvWriter writer = new KvWriter(cluster.endpoints()).start();
         double[] killGaps = new double[plan.kills()];
         double[] pauseTimes = new double[plan.pauses()];
         double[] transferGaps = new double[plan.transfers()];
         try {
             for (int i = 0; i < 2; i++) {
-                clients.add(new TsoClient(cluster.endpoints(), i, plan.countMax()).start());
+                clients.add(new TsoClient(cluster.endpoints(), i, plan.countMax()).eager().start());
             }
-            awaitTimestamps(1_000);
+            awaitTimestamps(5 * plan.answersBetween());
             List<long[]> killSpans = new ArrayList<>();
             for (int i = 0; i < plan.kills(); i++) {
                 plan.beforeKill().accept(i);
@@ -185,7 +198,7 @@ public final class FailoverBench {
         NodeProcess leader = cluster.node(cluster.awaitLeader(PATIENCE));
         long from = System.nanoTime();
         leader.kill();
-        awaitTimestamps(200);
+        awaitTimestamps(plan.answersBetween());
         long until = System.nanoTime();
         leader.start();
         cluster.awaitAll(PATIENCE);
@@ -195,7 +208,7 @@ public final class FailoverBench {
                 leader.name() + " back in the cluster",
                 PATIENCE,
                 () -> cluster.endpoints().members(url).map(m -> m.hasLeader()).orElse(false));
-        awaitTimestamps(200);
+        awaitTimestamps(plan.answersBetween());
         progress("kill", round, from, until);
         return new long[] {from, until};
     }
@@ -215,11 +228,11 @@ public final class FailoverBench {
                     () -> others.stream().anyMatch(this::leads));
             until = System.nanoTime();
             // What the paused one would go on with is old by then.
-            awaitTimestamps(200);
+            awaitTimestamps(plan.answersBetween());
         } finally {
             leader.resume();
         }
-        awaitTimestamps(200);
+        awaitTimestamps(plan.answersBetween());
         progress("pause", round, from, until);
         return (until - from) / 1e6;
     }
@@ -237,7 +250,7 @@ public final class FailoverBench {
         String target = cluster.nodes().get((from + 1) % cluster.nodes().size()).name();
         long begun = System.nanoTime();
         cluster.transferLeader(target, PATIENCE);
-        awaitTimestamps(200);
+        awaitTimestamps(plan.answersBetween());
         long until = System.nanoTime();
         progress("transfer", round, begun, until);
         return new long[] {begun, until};
@@ -252,20 +265,8 @@ public final class FailoverBench {
                 (until - from) / 1_000_000);
     }
 
-    /** Waits until every client has that many more answers. */
     private void awaitTimestamps(int count) {
-        int[] goals = clients.stream().mapToInt(c -> c.answered() + count).toArray();
-        LocalCluster.await(
-                "timestamps",
-                PATIENCE,
-                () -> {
-                    for (int i = 0; i < goals.length; i++) {
-                        if (clients.get(i).answered() < goals[i]) {
-                            return false;
-                        }
-                    }
-                    return true;
-                });
+        TsoClient.awaitMore(clients, count, PATIENCE);
     }
 
     /**
@@ -281,7 +282,7 @@ public final class FailoverBench {
         String storages = arguments.length > 2 ? arguments[2] : "file,file,file";
         int pauses = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 5;
         int countMax = arguments.length > 4 ? Integer.parseInt(arguments[4]) : COUNT_MAX;
-        Plan plan = new Plan(kills, pauses, transfers, countMax, killed -> {});
+        Plan plan = new Plan(kills, pauses, transfers, countMax, ANSWERS_BETWEEN, killed -> {});
         Result result = run(List.of(storages.split(",")), directory, plan);
         System.out.println(result.json());
         result.violations().forEach(System.err::println);

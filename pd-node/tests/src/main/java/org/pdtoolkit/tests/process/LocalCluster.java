@@ -202,7 +202,7 @@ public final class LocalCluster implements AutoCloseable {
     public void awaitAll(Duration patience) {
         clientUrls.forEach(
                 url ->
-                        endpoints.awaitStart(
+                        endpoints.awaitQuietly(
                                 "answer of " + url,
                                 patience,
                                 () -> endpoints.members(url).isPresent()));

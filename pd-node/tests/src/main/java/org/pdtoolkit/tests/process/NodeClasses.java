@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,14 +144,16 @@ public final class NodeClasses {
         }
         List<String> lines = new ArrayList<>();
         for (String name : List.of("pd1", "pd2", "tool")) {
-            lines.addAll(Files.readAllLines(work.resolve(name + ".classes")));
+            // Equal lines of one list stay: each stands for another lambda.
+            Set<String> known = Set.copyOf(lines);
+            Files.readAllLines(work.resolve(name + ".classes")).stream()
+                    .filter(line -> !line.contains(" source: "))
+                    // Newer JVMs number the classes, each from 0.
+                    .map(line -> line.split(" id: ", 2)[0])
+                    .filter(line -> !known.contains(line))
+                    .forEach(lines::add);
         }
-        // Newer JVMs number the classes, each from 0.
-        return lines.stream()
-                .filter(line -> !line.contains(" source: "))
-                .map(line -> line.split(" id: ", 2)[0])
-                .distinct()
-                .toList();
+        return lines;
     }
 
     private static void dump(String classPath, Path list, Path archive) throws IOException {

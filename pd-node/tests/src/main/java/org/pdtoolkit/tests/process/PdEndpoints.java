@@ -18,12 +18,12 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 /** Plain gRPC connections to the members, and who leads. Thread: any. */
 public final class PdEndpoints implements AutoCloseable {
     private static final int CALL_MILLIS = 500;
-    private static final long TRICKLE_NANOS = 50_000_000;
+    private static final long TRICKLE_NANOS = 200_000_000;
 
     private final List<String> urls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    private volatile boolean starting;
+    private volatile boolean quiet;
 
     public PdEndpoints(List<String> urls) {
         this.urls = List.copyOf(urls);
@@ -84,19 +84,19 @@ public final class PdEndpoints implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Waits for a process that starts. Load only trickles meanwhile: the start needs the cores. */
-    public void awaitStart(String what, Duration patience, BooleanSupplier started) {
-        starting = true;
+    /** Waits for what needs no load, such as a start. Load only trickles meanwhile. */
+    public void awaitQuietly(String what, Duration patience, BooleanSupplier done) {
+        quiet = true;
         try {
-            LocalCluster.await(what, patience, started);
+            LocalCluster.await(what, patience, done);
         } finally {
-            starting = false;
+            quiet = false;
         }
     }
 
     /** The pause between two requests of a load. */
     public void pause(long nanos) {
-        LockSupport.parkNanos(starting ? TRICKLE_NANOS : nanos);
+        LockSupport.parkNanos(quiet ? TRICKLE_NANOS : nanos);
     }
 
     public long clusterId() {

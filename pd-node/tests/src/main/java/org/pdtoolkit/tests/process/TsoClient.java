@@ -3,6 +3,8 @@ package org.pdtoolkit.tests.process;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -15,8 +17,8 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
- * Asks for timestamps without a pause, one request at a time, through every failover, and records
- * each answer.
+ * Asks for timestamps all the time, one request at a time, through every failover, and records each
+ * answer.
  */
 public final class TsoClient implements AutoCloseable {
     private static final int LOGICAL_BITS = 18;
@@ -25,7 +27,9 @@ public final class TsoClient implements AutoCloseable {
     private static final long RETRY_NANOS = 20_000_000;
 
     /** Without it, client and leader keep a core busy that the others need to come back. */
-    private static final long PAUSE_NANOS = 1_000_000;
+    private static final long PAUSE_NANOS = 8_000_000;
+
+    private static final long EAGER_PAUSE_NANOS = 1_000_000;
 
     private final PdEndpoints endpoints;
 
@@ -36,6 +40,7 @@ public final class TsoClient implements AutoCloseable {
     private final TsoHistory history = new TsoHistory();
     private final SplittableRandom random;
     private final Thread thread;
+    private long pauseNanos = PAUSE_NANOS;
     private volatile boolean running = true;
     private volatile int answered;
     private volatile String lastError = "none";
@@ -62,6 +67,12 @@ public final class TsoClient implements AutoCloseable {
         this.thread = new Thread(this::run, "tso-client-" + seed);
     }
 
+    /** Lets it ask often enough to measure the time without a timestamp; before its start. */
+    public TsoClient eager() {
+        pauseNanos = EAGER_PAUSE_NANOS;
+        return this;
+    }
+
     public TsoClient start() {
         thread.start();
         return this;
@@ -70,6 +81,19 @@ public final class TsoClient implements AutoCloseable {
     /** Answers so far. Thread: any. */
     public int answered() {
         return answered;
+    }
+
+    /** Waits until every client has that many more answers. */
+    public static void awaitMore(List<TsoClient> clients, int answers, Duration patience) {
+        int[] goals = clients.stream().mapToInt(client -> client.answered + answers).toArray();
+        for (int i = 0; i < goals.length; i++) {
+            TsoClient client = clients.get(i);
+            int goal = goals[i];
+            LocalCluster.await(
+                    "timestamps, last error " + client.lastError,
+                    patience,
+                    () -> client.answered >= goal);
+        }
     }
 
     public String lastError() {
@@ -125,7 +149,7 @@ public final class TsoClient implements AutoCloseable {
                     break;
                 }
                 record(answer.response(), count, start, end);
-                endpoints.pause(PAUSE_NANOS);
+                endpoints.pause(pauseNanos);
             }
         } catch (InterruptedException e) {
             running = false;

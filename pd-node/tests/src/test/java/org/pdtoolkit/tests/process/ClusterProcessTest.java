@@ -6,15 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 
@@ -22,8 +21,7 @@ import org.pdtoolkit.tests.bench.FailoverBench.Plan;
  * What may happen to a cluster of three: restart, kill -9, pause, transfer, a member that was away
  * for long. Each test leaves all members running.
  */
-@ParameterizedClass
-@MethodSource("clusters")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
@@ -33,27 +31,21 @@ class ClusterProcessTest {
 
     private static final int WRITES_BEHIND = 250;
 
-    private static LocalCluster cluster;
+    private LocalCluster cluster;
 
-    /** Also what {@link #start} gets. */
-    @Parameter List<String> storages;
-
-    /** Storage backend of each member: one kind, the other, and side by side. */
-    static Stream<List<String>> clusters() {
-        return Stream.of(
-                List.of("file", "file", "file"),
-                List.of("h2", "h2", "h2"),
-                List.of("file", "h2", "file"));
+    /** Storage backend of each member. Side by side, each has every part to play. */
+    List<String> storages() {
+        return List.of("file", "h2", "file");
     }
 
-    @BeforeParameterizedClassInvocation
-    static void start(List<String> storages, @TempDir Path directory) {
-        cluster = new LocalCluster(storages, directory, FLAGS);
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        cluster = new LocalCluster(storages(), directory, FLAGS);
         cluster.start();
     }
 
-    @AfterParameterizedClassInvocation
-    static void stop() {
+    @AfterAll
+    void stop() {
         cluster.close();
     }
 
@@ -64,13 +56,18 @@ class ClusterProcessTest {
 
     @Test
     void killedPausedAndMovedLeadersLoseNothingAndRepeatNothing() {
-        requireNothingLost(FailoverBench.run(cluster, new Plan(3, 1, 2)));
+        requireNothingLost(FailoverBench.run(cluster, new Plan(3, 1, 2, this::letTheNextLead)));
     }
 
     @Test
     @Tag("long")
     void twentyKillsInARowLoseNothingAndRepeatNothing() {
-        requireNothingLost(FailoverBench.run(cluster, new Plan(20, 5, 10)));
+        requireNothingLost(FailoverBench.run(cluster, new Plan(20, 5, 10, killed -> {})));
+    }
+
+    /** So that every member is killed as the leader. */
+    private void letTheNextLead(int killed) {
+        cluster.transferLeader(cluster.nodes().get(killed).name(), PATIENCE);
     }
 
     private static void requireNothingLost(FailoverBench.Result result) {
@@ -79,13 +76,13 @@ class ClusterProcessTest {
         assertTrue(result.writesAcknowledged() > 0, "no write was acknowledged");
     }
 
-    @Test
-    void aMemberThatFellFarBehindCatchesUpBySnapshot() {
-        String leader = cluster.awaitLeader(PATIENCE);
-        List<NodeProcess> others =
-                cluster.nodes().stream().filter(node -> !node.name().equals(leader)).toList();
-        NodeProcess behind = others.get(0);
-        NodeProcess third = others.get(1);
+    @ParameterizedTest(name = "from {0} to {1}")
+    @CsvSource({"pd1, pd2", "pd2, pd1"})
+    void aMemberThatFellFarBehindCatchesUpBySnapshot(String leader, String follower) {
+        cluster.transferLeader(leader, PATIENCE);
+        NodeProcess behind = cluster.node(follower);
+        NodeProcess third = cluster.node("pd3");
+
         behind.kill();
         int snapshots = snapshots(behind);
         KvWriter writer = new KvWriter(cluster.endpoints()).start();

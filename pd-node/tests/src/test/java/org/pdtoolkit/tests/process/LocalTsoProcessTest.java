@@ -123,13 +123,7 @@ class LocalTsoProcessTest {
     }
 
     private void awaitAnswers() {
-        for (TsoClient client : clients) {
-            int goal = client.answered() + 100;
-            LocalCluster.await(
-                    "answers, last error " + client.lastError(),
-                    PATIENCE,
-                    () -> client.answered() >= goal);
-        }
+        TsoClient.awaitMore(clients, 100, PATIENCE);
     }
 
     private void check() {

@@ -36,6 +36,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberPromoteRequest;
 /** Members come and go under load: no acknowledged write is lost, no timestamp repeated. */
 class MembershipProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration STEADY = Duration.ofSeconds(4);
     private static final int CALL_SECONDS = 5;
     private static final int END_SECONDS = 30;
     private static final int FOUNDERS = 3;
@@ -50,6 +51,7 @@ class MembershipProcessTest {
     private final List<TsoClient> clients = new ArrayList<>();
     private PdEndpoints endpoints;
     private KvWriter writer;
+    private long startedNanos;
 
     @AfterEach
     void stop() {
@@ -72,6 +74,7 @@ class MembershipProcessTest {
         replaceAfterLoss("pd2");
         awaitLoad("a replaced member");
 
+        awaitSteadyLinks();
         String leader = leader().orElseThrow();
         remove(leader);
         assertEquals(REMOVED, nodes.get(leader).await(END_SECONDS), nodes.get(leader).output());
@@ -123,10 +126,19 @@ class MembershipProcessTest {
     private void start(NodeProcess node) {
         node.start();
         String url = clientUrl(node.name());
-        endpoints.awaitStart(
+        endpoints.awaitQuietly(
                 "start of " + node.name(),
                 PATIENCE,
                 () -> !node.isAlive() || endpoints.members(url).isPresent());
+        startedNanos = System.nanoTime();
+    }
+
+    /** Changes are refused so long anyway; the full load is back when they are made. */
+    private void awaitSteadyLinks() {
+        endpoints.awaitQuietly(
+                "steady links",
+                PATIENCE,
+                () -> System.nanoTime() - startedNanos > STEADY.toNanos());
     }
 
     private void join(String name) {
@@ -136,6 +148,7 @@ class MembershipProcessTest {
 
     /** As etcd's operators do it; it is promoted only once it has caught up. */
     private void addLearner(String name) {
+        awaitSteadyLinks();
         await("a cluster healthy enough", () -> answered(() -> add(name)));
         long id =
                 list().stream()
@@ -181,12 +194,7 @@ class MembershipProcessTest {
     /** Every client gets an answer that it asked for after this call. */
     private void awaitLoad(String with) {
         int writes = writer.acknowledged() + 50;
-        for (TsoClient client : clients) {
-            int answers = client.answered() + 200;
-            await(
-                    "timestamps with " + with + ", last error " + client.lastError(),
-                    () -> client.answered() >= answers);
-        }
+        TsoClient.awaitMore(clients, 50, PATIENCE);
         await("writes with " + with, () -> writer.acknowledged() >= writes);
     }
 

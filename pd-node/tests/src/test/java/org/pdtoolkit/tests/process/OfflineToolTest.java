@@ -5,18 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.server.offline.StorageCommand;
 import org.pdtoolkit.tests.check.TsoHistory;
 
 /** {@code pd-node storage} as a process, on the data dirs of real nodes. */
@@ -25,9 +31,23 @@ class OfflineToolTest {
     private static final int TOOL_SECONDS = 60;
     private static final int IN_USE = 4;
 
+    /** Data dir of a node that has stopped; only read. */
+    private static Path written;
+
     @TempDir private Path directory;
 
     private int commands;
+
+    @BeforeAll
+    static void writeSomething(@TempDir Path shared) {
+        try (LocalCluster cluster = new LocalCluster(List.of("file"), shared, List.of())) {
+            cluster.start();
+            cluster.awaitLeader(PATIENCE);
+            write(cluster, 300);
+            assertEquals(0, cluster.node("pd1").stop());
+        }
+        written = shared.resolve("pd1").resolve("data");
+    }
 
     static List<String> backends() {
         return List.copyOf(StorageChoice.available().keySet());
@@ -46,6 +66,17 @@ class OfflineToolTest {
             assertEquals(code, tool.await(TOOL_SECONDS), tool.output());
             return tool.output();
         }
+    }
+
+    /** For what only tells what other commands have done; that needs no process. */
+    private static String look(String command, Path data) {
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+        String[] words = {command, data.toString()};
+        int code = StorageCommand.run(words, InputStream.nullInputStream(), out, out);
+        String text = said.toString(StandardCharsets.UTF_8);
+        assertEquals(0, code, text);
+        return text;
     }
 
     /**
@@ -70,7 +101,7 @@ class OfflineToolTest {
             assertEquals(0, cluster.node("pd1").stop());
 
             Path copy = copied(data, backend);
-            String copied = digest(run(0, "verify", copy));
+            String copied = digest(look("verify", copy));
             List<String> arguments = new ArrayList<>(cluster.arguments(0));
             arguments.removeIf(a -> a.startsWith("--data-dir=") || a.startsWith("--storage="));
             arguments.addAll(List.of("--data-dir=" + copy, "--storage=" + backend));
@@ -85,7 +116,7 @@ class OfflineToolTest {
                 write(cluster, 20);
                 assertEquals(0, node.stop(), node.output());
             }
-            assertNotEquals(copied, digest(run(0, "verify", copy)));
+            assertNotEquals(copied, digest(look("verify", copy)));
         }
     }
 
@@ -95,14 +126,14 @@ class OfflineToolTest {
         Path export = directory.resolve("node.export");
         String verified = run(0, "verify", data);
         assertTrue(verified.contains("no damage"), verified);
-        String inspected = run(0, "inspect", data);
+        String inspected = look("inspect", data);
         assertTrue(inspected.contains("name pd1"), inspected);
         run(0, "export", data, "--output", export);
         run(0, "import", export, "--data-dir", copy, "--to", backend);
-        assertEquals(digest(verified), digest(run(0, "verify", copy)));
+        assertEquals(digest(verified), digest(look("verify", copy)));
         Path converted = directory.resolve("converted");
         run(0, "convert", data, "--to", backend, "--output", converted);
-        assertEquals(digest(verified), digest(run(0, "verify", converted)));
+        assertEquals(digest(verified), digest(look("verify", converted)));
         return copy;
     }
 
@@ -135,7 +166,8 @@ class OfflineToolTest {
     @MethodSource("backends")
     void aKilledImportLeavesNoDirectoryAndCanBeRepeated(String backend)
             throws IOException, InterruptedException {
-        Path export = export();
+        Path export = directory.resolve("node.export");
+        run(0, "export", written, "--output", export);
         Path copy = directory.resolve("copy");
         Path pipe = directory.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
@@ -157,31 +189,16 @@ class OfflineToolTest {
 
         run(0, "import", export, "--data-dir", copy, "--to", backend);
 
-        run(0, "verify", copy);
+        look("verify", copy);
         assertFalse(Files.exists(directory.resolve("copy.importing")));
     }
 
     @Test
     void anExportOntoAFullDeviceFailsAndLeavesTheDevice() throws IOException {
-        export();
-        Path data = directory.resolve("pd1").resolve("data");
 
-        String output = run(1, "export", data, "--output", "/dev/full");
+        String output = run(1, "export", written, "--output", "/dev/full");
 
         assertTrue(output.contains("No space left"), output);
         assertTrue(Files.exists(Path.of("/dev/full")));
-    }
-
-    /** An export of a node with some writes, at {@code node.export}; it has stopped. */
-    private Path export() {
-        Path export = directory.resolve("node.export");
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
-            cluster.start();
-            cluster.awaitLeader(PATIENCE);
-            write(cluster, 300);
-            assertEquals(0, cluster.node("pd1").stop());
-        }
-        run(0, "export", directory.resolve("pd1").resolve("data"), "--output", export);
-        return export;
     }
 }

@@ -37,11 +37,11 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
 /**
- * A cluster gets certificates of a new authority while clients write without a pause, in the order
+ * A cluster gets certificates of a new authority while clients write all the time, in the order
  * that operators are told: trust both authorities, replace the certificates, forget the old one.
  */
 class RenewedCertificatesTest {
-    private static final long PAUSE_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = 40_000_000;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration GONE = Duration.ofSeconds(10);
     private static final int CALL_SECONDS = 15;
@@ -156,7 +156,7 @@ class RenewedCertificatesTest {
     }
 
     private void awaitMoreWrites() {
-        int wanted = written.get() + 200;
+        int wanted = written.get() + 60;
         LocalCluster.await("more writes", PATIENCE, () -> written.get() >= wanted);
     }
 

@@ -292,7 +292,7 @@ class EtcdProxyTest {
         load.awaitMore(50);
         node.start();
         cluster.endpoints()
-                .awaitStart(node.name() + " back", ProxyProcess.PATIENCE, () -> answers(url));
+                .awaitQuietly(node.name() + " back", ProxyProcess.PATIENCE, () -> answers(url));
         load.awaitMore(10);
         return url;
     }

@@ -54,7 +54,13 @@ class WrongClocksTest {
             FailoverBench.Result result =
                     FailoverBench.run(
                             cluster,
-                            new Plan(KILLS, 0, TRANSFERS, COUNT_MAX, killed -> setClocks(cluster)));
+                            new Plan(
+                                    KILLS,
+                                    0,
+                                    TRANSFERS,
+                                    COUNT_MAX,
+                                    FailoverBench.ANSWERS_BETWEEN,
+                                    killed -> setClocks(cluster)));
             System.out.println(result.json());
             assertEquals(List.of(), result.violations());
             assertEquals(List.of(), result.writesLost());
