@@ -277,7 +277,6 @@ final class ClusterPart implements Part {
     @Override
     public void start() {
         disk.start(cluster::restore);
-        node.threads().regions().every(MODE_TICK_MILLIS, replication::tick);
         every(StoreStreams.KEEP_ALIVE_MILLIS, streams::keepAlive);
         every(SyncCalls.KEEP_ALIVE_MILLIS, followers::keepAlive);
         every(RegionFollower.TICK_MILLIS, follower::tick);
@@ -328,12 +327,16 @@ final class ClusterPart implements Part {
 
     private final class Listener implements ClusterListener {
         /** Only the PD leader of a cluster with stores has anything to wake up for. */
-        private Runnable stopTicks = () -> {};
+        private List<Runnable> stopTicks = List.of();
 
         @Override
         public void begun(Scheduling scheduling) {
             metrics.begun(scheduling);
-            stopTicks = node.threads().regions().every(TICK_MILLIS, cluster::tick);
+            OwnerThread regions = node.threads().regions();
+            stopTicks =
+                    List.of(
+                            regions.every(TICK_MILLIS, cluster::tick),
+                            regions.every(MODE_TICK_MILLIS, replication::tick));
         }
 
         @Override
@@ -372,7 +375,7 @@ final class ClusterPart implements Part {
 
         @Override
         public void ended() {
-            stopTicks.run();
+            stopTicks.forEach(Runnable::run);
             stores.forget();
             timestamps.forget();
             followers.stop();

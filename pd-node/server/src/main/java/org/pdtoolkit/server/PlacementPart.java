@@ -51,15 +51,6 @@ import org.pdtoolkit.wire.pdpb.Member;
 final class PlacementPart implements Part {
     private static final Logger LOG = LogManager.getLogger(PlacementPart.class);
 
-    /**
-     * What it costs an idle node is the price of waking up. Elections do not wait for a tick, and
-     * the fence tells a leader at each call what it still may do.
-     */
-    private static final int TICK_MILLIS = 50;
-
-    /** The allocators of datacentres are moved by ticks. */
-    private static final int LOCAL_TSO_TICK_MILLIS = 25;
-
     private static final int STEP_DOWN_SECONDS = 2;
 
     /** Holds until the cluster has its first store. */
@@ -87,9 +78,13 @@ final class PlacementPart implements Part {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics figures;
     private final MemberClient memberClient;
+    private final TickPace pace;
+    private int tickMillis;
+    private Runnable stopTicks = () -> {};
 
     PlacementPart(NodeSetup node) {
         this.node = node;
+        pace = new TickPace(node.config().localTso());
         allocators =
                 new AllocatorClient(
                         new MemberChannels(node.tls()), node.runtime().consensus().memberId());
@@ -192,8 +187,7 @@ final class PlacementPart implements Part {
     @Override
     public void start() {
         driver.start();
-        int millis = node.config().localTso() ? LOCAL_TSO_TICK_MILLIS : TICK_MILLIS;
-        node.threads().cluster().every(millis, this::tick);
+        node.threads().cluster().execute(this::keepPace);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
         Understudy.start(settings);
     }
@@ -201,6 +195,16 @@ final class PlacementPart implements Part {
     private void tick() {
         driver.tick();
         change.poll();
+        keepPace();
+    }
+
+    private void keepPace() {
+        int millis = pace.next(driver.promoted(), counters.requests());
+        if (millis != tickMillis) {
+            tickMillis = millis;
+            stopTicks.run();
+            stopTicks = node.threads().cluster().every(millis, this::tick);
+        }
     }
 
     /** Gives up the PD leadership. */
