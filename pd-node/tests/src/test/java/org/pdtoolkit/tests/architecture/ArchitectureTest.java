@@ -90,7 +90,7 @@ class ArchitectureTest {
             server.pd.resource     | errors pd.settings rest
             server.pd.keyspace     | errors pd.cluster rest work
             server.pd.gc           | errors pd.keyspace rest
-            server.pd.grpc         | errors grpc observe port tls
+            server.pd.grpc         | errors grpc observe port tls work
             server.pd.grpc         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
             server.pd.http         | errors observe port rest tls work pd.access pd.settings
             server.pd.http         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource

@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,7 @@ import org.pdtoolkit.server.support.MetricText;
 import org.pdtoolkit.server.support.Ports;
 import org.pdtoolkit.server.support.ScriptedPlacement;
 import org.pdtoolkit.server.support.ScriptedScheduling;
+import org.pdtoolkit.server.work.AdapterTimer;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -85,6 +87,7 @@ class ClusterCallsTest {
     private final MetricRegistry metrics = new MetricRegistry();
     private final HeartbeatMetrics heartbeats = new HeartbeatMetrics(metrics, id -> "host" + id);
     private final QueryCounters queries = new QueryCounters();
+    private final AdapterTimer timer = new AdapterTimer();
     private ClientPort port;
     private PdServices services;
     private ManagedChannel channel;
@@ -123,7 +126,7 @@ class ClusterCallsTest {
                                         streams,
                                         new BucketReports(cluster, heartbeats::bucketsReported),
                                         replication),
-                                new RegionCalls(checks, cluster, () -> false, queries),
+                                new RegionCalls(checks, cluster, () -> false, queries, timer),
                                 new SplitCalls(cluster, placement, () -> false)),
                         Optional.empty());
         port =
@@ -150,6 +153,7 @@ class ClusterCallsTest {
         channel.shutdownNow();
         port.close();
         services.close();
+        timer.close();
     }
 
     /** What comes on a stream; its end is the last item: a status. */
@@ -218,6 +222,21 @@ class ClusterCallsTest {
                         .setHeader(HEADER)
                         .setRegionKey(ByteString.copyFromUtf8(key))
                         .build());
+    }
+
+    @Test
+    void aKeyWithoutARegionWaitsAMomentForItsReport() {
+        report(report(1, "", "m", 2, 1));
+        assertFalse(at("z").hasRegion());
+        // The report comes when the call has found nothing and waits for the timer.
+        timer.execute(
+                () -> {
+                    while (timer.getQueue().isEmpty() && !timer.isShutdown()) {
+                        LockSupport.parkNanos(1_000_000);
+                    }
+                    report(report(2, "m", "", 2, 1));
+                });
+        assertEquals(2, at("z").getRegion().getId());
     }
 
     @Test
