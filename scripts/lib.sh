@@ -188,11 +188,15 @@ http_post() {
     local connection line=''
     reply='' status=000
     { exec {connection}<>"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null || return 0
-    printf 'POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n%s\r\n%s\r\n\r\n%s' \
-        "$2" 'Content-Type: application/json' "Content-Length: ${#3}" "$3" >&"$connection"
-    IFS= read -r -t 10 -u "$connection" line || true
+    # A server may refuse and hang up before it has all of the request; that must not end the script.
+    (
+        trap '' PIPE
+        printf 'POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n%s\r\n%s\r\n\r\n%s' \
+            "$2" 'Content-Type: application/json' "Content-Length: ${#3}" "$3" >&"$connection"
+    ) 2>/dev/null || true
+    IFS= read -r -t 10 -u "$connection" line 2>/dev/null || true
     [[ $line =~ ^HTTP/1.1\ ([0-9]+) ]] && status=${BASH_REMATCH[1]}
-    IFS= read -r -d '' -t 10 -u "$connection" reply || true
+    IFS= read -r -d '' -t 10 -u "$connection" reply 2>/dev/null || true
     exec {connection}>&-
 }
 
