@@ -181,6 +181,14 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- So the longest, those of offline and port, do not come last and run alone. -->
+          <runOrder>alphabetical</runOrder>
+        </configuration>
+      </plugin>
       <!-- target/dist is what scripts/build hands out: this module's jar beside all it runs with. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

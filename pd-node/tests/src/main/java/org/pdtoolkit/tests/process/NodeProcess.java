@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread: one at a time.
  */
 public final class NodeProcess implements AutoCloseable {
-    /** Most of them live for seconds: to compile what runs a few times only costs them more. */
+    /**
+     * Most of them live for seconds: to compile what runs a few times only costs them more, as does
+     * each page of memory that they touch, in a large heap or to relocate the archive.
+     */
     private static final List<String> JVM_FLAGS =
             List.of(
                     "-XX:+UseSerialGC",
@@ -25,6 +28,9 @@ public final class NodeProcess implements AutoCloseable {
                     "-XX:CompileThresholdScaling=5",
                     "-XX:-UsePerfData",
                     "-Xshare:auto",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:ArchiveRelocationMode=0",
+                    "-Xms48m",
                     "-Xmx256m");
 
     private final String name;
