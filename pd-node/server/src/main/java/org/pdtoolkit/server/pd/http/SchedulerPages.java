@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
@@ -33,6 +34,8 @@ import org.pdtoolkit.wire.RequestErrors;
 
 /** Which schedulers run and rest. For their own settings see {@link SchedulerConfigPages}. */
 public final class SchedulerPages implements Pages {
+    private static final long REPORTS_MILLIS = 300;
+
     private static final List<SchedulerType> DIAGNOSABLE =
             List.of(SchedulerType.BALANCE_LEADER, SchedulerType.BALANCE_REGION);
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -57,7 +60,25 @@ public final class SchedulerPages implements Pages {
                 .always("POST", "/schedulers/{name}", this::pause);
     }
 
+    /**
+     * PD lists no scheduler until the stores have reported, and tools wait for the list to know
+     * that. Here it is never empty; but until then it comes behind the reports on their way.
+     */
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
+        return cluster.ask(state -> state.patrol().prepared())
+                .thenCompose(
+                        prepared ->
+                                prepared
+                                        ? CompletableFuture.completedFuture(true)
+                                        : new CompletableFuture<Boolean>()
+                                                .completeOnTimeout(
+                                                        false,
+                                                        REPORTS_MILLIS,
+                                                        TimeUnit.MILLISECONDS))
+                .thenCompose(waited -> listNow(call));
+    }
+
+    private CompletionStage<HttpReply> listNow(HttpCall call) {
         boolean times = Query.has(call, "timestamp");
         return cluster.ask(
                         state ->
