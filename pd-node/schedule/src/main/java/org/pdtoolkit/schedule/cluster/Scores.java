@@ -73,9 +73,22 @@ public final class Scores {
         return highSize + slope * (size + delta - highSize);
     }
 
+    /**
+     * The average trails by minutes. A store that is being emptied would seem full for so long, and
+     * give away too much: of the average and the last report, the one against the move counts.
+     */
+    private static double availableBytes(Store store, double delta) {
+        double smooth = store.smoothAvailableBytes();
+        double last = store.stats().availableBytes();
+        if (delta == 0) {
+            return smooth;
+        }
+        return delta < 0 ? Math.max(smooth, last) : Math.min(smooth, last);
+    }
+
     private static double regionV2(Cluster cluster, Store store, double size, double delta) {
         double capacity = store.stats().capacityBytes() / GIB;
-        double available = store.smoothAvailableBytes() / GIB;
+        double available = availableBytes(store, delta) / GIB;
         double used = store.stats().usedBytes() / GIB;
         double sizeThen = size + delta < 0 ? size : size + delta;
         if (size != 0) {

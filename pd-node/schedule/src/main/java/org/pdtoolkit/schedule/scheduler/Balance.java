@@ -28,6 +28,12 @@ final class Balance {
 
     private static final double LEADERS_TOLERATED = 5;
 
+    /**
+     * Leaders tolerated in addition for each peer of a store that is away. It takes its leaders
+     * back, or new peers offer shorter ways: a fine balance until then would only be undone.
+     */
+    private static final double AWAY_PART = 0.01;
+
     /** Tolerance in regions for each region on the fullest store, and the least there is. */
     private static final double TOLERATED_PART = 0.005;
 
@@ -62,7 +68,8 @@ final class Balance {
     static long tolerated(Field field, Load load) {
         double ratio = field.tolerance();
         if (load == Load.LEADER_COUNT) {
-            return (long) (ratio == 0 ? LEADERS_TOLERATED : ratio);
+            double usual = LEADERS_TOLERATED + AWAY_PART * field.mostRegionsAway();
+            return (long) (ratio == 0 ? usual : ratio);
         }
         if (ratio == 0) {
             ratio = Math.max(REGIONS_TOLERATED_MIN, TOLERATED_PART * field.mostRegions());

@@ -27,6 +27,9 @@ interface Field {
     /** Peers on the store that has most of them. */
     int mostRegions();
 
+    /** Peers on the silent store that has most of them; 0 for none, and where that is no matter. */
+    int mostRegionsAway();
+
     /** Whether regions without data are worth moving. */
     boolean emptyRegions();
 }

@@ -93,6 +93,11 @@ final class KeyRange implements Field {
     }
 
     @Override
+    public int mostRegionsAway() {
+        return 0;
+    }
+
+    @Override
     public boolean emptyRegions() {
         return true;
     }

@@ -46,6 +46,15 @@ record WholeCluster(Cluster cluster, List<KeySpan> spans) implements Field {
     }
 
     @Override
+    public int mostRegionsAway() {
+        return cluster.stores().all().stream()
+                .filter(store -> store.disconnected(cluster.now()))
+                .mapToInt(store -> cluster.regions().on(store.id()).count())
+                .max()
+                .orElse(0);
+    }
+
+    @Override
     public boolean emptyRegions() {
         return cluster.regions().size() < NEW_CLUSTER_REGIONS;
     }

@@ -64,6 +64,21 @@ class BalanceLeaderTest {
         assertEquals(expected, crowd.first(scheduler(crowd, Map.of())), id);
     }
 
+    @ParameterizedTest
+    @CsvSource({"up, 120, TL2>4", "disconnected, 120, none", "down, 120, none", "down, 140, TL2>4"})
+    void whileAStoreIsAwayOnlyLargeDifferencesAreEvenedOut(
+            String state, int leaders, String expected) {
+        Crowd crowd =
+                crowd("1000 " + leaders + " 100 100")
+                        .set(Setting.MAX_REPLICAS, 3L)
+                        .set(Setting.TOLERANT_SIZE_RATIO, 0.0);
+        crowd.put(Fixture.region(1, "a", "g", "{2*,3,4}"), 10);
+        crowd.state(1, state);
+        Map<String, Object> range =
+                Map.of("ranges", Ranges.plain(Ranges.ofArguments(List.of("a", "g"))));
+        assertEquals(expected, crowd.first(scheduler(crowd, range)));
+    }
+
     @Test
     void thePolicySaysWhetherLeadersOrTheirSizesAreEvenedOut_Lc() {
         Crowd crowd = crowd("0 0 0 0").lead(1, 9, 1_100).leading(10, 0, 10, 10, 10);

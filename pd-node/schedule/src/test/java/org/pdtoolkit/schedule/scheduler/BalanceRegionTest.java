@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.operator.Kind;
@@ -81,6 +82,23 @@ class BalanceRegionTest {
     }
 
     /** The two stores differ by exactly this region, and by a little free space. */
+    /** Store 1 has been emptied, or filled, to what store 2 holds; its average does not show it. */
+    @ParameterizedTest
+    @ValueSource(longs = {600, 1_000})
+    void spaceThatHasJustChangedMovesNoMore(long freeGibBefore) {
+        Crowd crowd = crowd("100 100");
+        for (int i = 0; i < 60; i++) {
+            reportFree(crowd, 1, i < 59 ? freeGibBefore : 800);
+            reportFree(crowd, 2, 800);
+        }
+        assertEquals("none", move(crowd));
+    }
+
+    private static void reportFree(Crowd crowd, long storeId, long gib) {
+        StoreStats stats = StoreStats.ofSpace(1_024L << 30, gib << 30, 1L << 30);
+        crowd.store(storeId).heartbeat(stats, crowd.cluster.now());
+    }
+
     @Test
     void aRegionThatChangesNothingStays() {
         Crowd crowd = crowd("3 3");
