@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
@@ -15,7 +16,7 @@ import org.pdtoolkit.schedule.region.Region;
  * further behind, and splits and new leaders with them. Room is then made by shedding the oldest
  * routine reports, which tell only size and load of a region.
  *
- * <p>Thread: any; the monitor is held for microseconds.
+ * <p>Thread: any; the monitor is held for microseconds, while shedding for a millisecond.
  */
 final class ReportQueue {
     /**
@@ -29,10 +30,9 @@ final class ReportQueue {
     /** Longer than a million reports take, and short beside the minute between two of a region. */
     static final long OVERLOAD_NANOS = 10_000_000_000L;
 
-    private record Report(Region region, boolean routine) {}
-
     private final LongSupplier nanos;
-    private final ArrayDeque<Report> waiting = new ArrayDeque<>();
+    private final Predicate<Region> routine;
+    private final ArrayDeque<Region> waiting = new ArrayDeque<>();
 
     /** Whether somebody is about to take. */
     private boolean announced;
@@ -47,17 +47,18 @@ final class ReportQueue {
 
     /**
      * @param nanos a monotonic clock
+     * @param routine whether a report may be shed; asked under overload only
      */
-    ReportQueue(LongSupplier nanos) {
+    ReportQueue(LongSupplier nanos, Predicate<Region> routine) {
         this.nanos = nanos;
+        this.routine = routine;
     }
 
     /**
-     * @param routine whether the report may be shed
      * @return true when the caller has to see to it that somebody takes
      */
-    synchronized boolean add(Region region, boolean routine) {
-        waiting.add(new Report(region, routine));
+    synchronized boolean add(Region region) {
+        waiting.add(region);
         if (announced) {
             return false;
         }
@@ -82,10 +83,10 @@ final class ReportQueue {
 
     /** Drops the routine ones of the older half. */
     private void shedOldest() {
-        ArrayDeque<Report> kept = new ArrayDeque<>();
+        ArrayDeque<Region> kept = new ArrayDeque<>();
         for (int i = 0; i < FULL / 2; i++) {
-            Report oldest = waiting.remove();
-            if (oldest.routine()) {
+            Region oldest = waiting.remove();
+            if (routine.test(oldest)) {
                 shed++;
             } else {
                 kept.push(oldest);
@@ -98,7 +99,7 @@ final class ReportQueue {
         int count = Math.min(waiting.size(), TAKEN_AT_ONCE_MAX);
         List<Region> some = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            some.add(waiting.remove().region());
+            some.add(waiting.remove());
         }
         return some;
     }

@@ -108,7 +108,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         this.chance = chance;
         this.readers = List.copyOf(readers);
         this.listener = listener;
-        this.reports = new ReportQueue(time::monotonicNanos);
+        this.reports = new ReportQueue(time::monotonicNanos, report -> published.isRoutine(report));
     }
 
     @Override
@@ -326,7 +326,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
 
     @Override
     public void report(Region region) {
-        if (reports.add(region, published.isRoutine(region))) {
+        if (reports.add(region)) {
             owner.execute(this::takeReports);
         }
     }

@@ -15,12 +15,15 @@ import org.pdtoolkit.schedule.region.Region;
 
 class ReportQueueTest {
     private long now;
-    private final ReportQueue queue = new ReportQueue(() -> now);
+    private LongPredicate routine;
+    private final ReportQueue queue =
+            new ReportQueue(() -> now, report -> routine.test(report.id()));
 
     /** Reports of the regions from 1 on. */
-    private void fill(LongPredicate routine) {
+    private void fill(LongPredicate routineIds) {
+        routine = routineIds;
         for (long id = 1; id <= FULL; id++) {
-            queue.add(Region.builder(id).build(), routine.test(id));
+            queue.add(Region.builder(id).build());
         }
     }
 

@@ -169,6 +169,7 @@ public final class Patrol {
             check.couldNotSplit(region.id());
             operators.cancel(region.id(), CancelReason.TIMEOUT);
         }
+        // One that waited may have taken the place of the cancelled one.
         if (operators.get(region.id()) != null) {
             check.pending().remove(region.id());
             return;
