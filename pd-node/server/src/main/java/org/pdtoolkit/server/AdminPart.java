@@ -122,7 +122,8 @@ final class AdminPart implements Part {
                         founded,
                         cluster,
                         AdminPart::unixMillis,
-                        () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI),
+                        () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI,
+                        node.threads().timer()),
                 new RecoveryPages(
                         founded,
                         new RecoveryRequests(cluster, stores, () -> unixMillis() * NANOS_PER_MILLI),

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
@@ -75,7 +76,7 @@ class AdminPagesTest {
         new LabelPages(placement, cluster, () -> NOW).addTo(router);
         RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
         new RegionWorkPages(placement, cluster, requests).addTo(router);
-        new TimedPages(placement, cluster, () -> NOW, () -> 0).addTo(router);
+        new TimedPages(placement, cluster, () -> NOW, () -> 0, timer).addTo(router);
         new SchedulerConfigPages(cluster).addTo(router);
     }
 
@@ -119,6 +120,15 @@ class AdminPagesTest {
                 "POST /store/99/weight",
                 "{\"leader\":1,\"region\":1}",
                 "500 \"[PD:core:ErrStoreNotFound]store 99 not found\"");
+    }
+
+    @Test
+    void theListOfSchedulersWaitsForFirstReportsButNotForEver() {
+        cluster.report(Region.builder(118).span(new KeySpan(Bytes.utf8("k"), Bytes.EMPTY)).build());
+        long begin = System.nanoTime();
+        String list = answer("GET", "/schedulers", "");
+        assertTrue(System.nanoTime() - begin >= 300_000_000L, "it did not wait");
+        assertTrue(list.contains("balance-leader-scheduler"), list);
     }
 
     @Test
