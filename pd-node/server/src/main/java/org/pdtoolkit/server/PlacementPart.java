@@ -80,6 +80,7 @@ final class PlacementPart implements Part {
     private final MemberClient memberClient;
     private final TickPace pace;
     private int tickMillis;
+    private boolean rehearses;
     private Runnable stopTicks = () -> {};
 
     PlacementPart(NodeSetup node) {
@@ -189,13 +190,17 @@ final class PlacementPart implements Part {
         driver.start();
         node.threads().cluster().execute(this::keepPace);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
-        Understudy.start(settings);
     }
 
     private void tick() {
         driver.tick();
         change.poll();
         keepPace();
+        // A member on its own takes over from nobody.
+        if (!rehearses && driver.members().size() > 1) {
+            rehearses = true;
+            Understudy.start(settings);
+        }
     }
 
     private void keepPace() {

@@ -30,11 +30,11 @@ final class TickPace {
      *
      * @param requests for timestamps so far
      */
-    int next(boolean serving, long requests) {
+    int next(boolean leader, long requests) {
         if (localTso) {
             return LOCAL_TSO_MILLIS;
         }
-        boolean quiet = serving && requests == requestsSeen;
+        boolean quiet = leader && requests == requestsSeen;
         requestsSeen = requests;
         quietTicks = quiet ? Math.min(quietTicks + 1, TICKS_UNTIL_IDLE) : 0;
         return quietTicks == TICKS_UNTIL_IDLE ? IDLE_MILLIS : USUAL_MILLIS;

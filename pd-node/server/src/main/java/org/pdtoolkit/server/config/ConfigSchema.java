@@ -311,7 +311,9 @@ public final class ConfigSchema {
                             ConfigType.durationWithin(TSO_UPDATE_MILLIS_MIN, TSO_UPDATE_MILLIS_MAX),
                             Group.ELECTION)
                     .defaults("50ms")
-                    .doc("How often the physical part of timestamps moves.")
+                    .doc(
+                            "How often the physical part of timestamps moves. A leader that"
+                                    + " was asked for none for 2s waits 100ms at least.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> ENABLE_LOCAL_TSO =
