@@ -17,7 +17,7 @@
 
   <properties>
     <!-- Most of the time these tests wait for processes they have started. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>

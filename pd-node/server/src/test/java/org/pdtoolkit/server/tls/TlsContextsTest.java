@@ -183,6 +183,7 @@ class TlsContextsTest {
         long twoLooks = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2_500);
         while (System.nanoTime() < twoLooks) {
             following.current();
+            TimeUnit.MILLISECONDS.sleep(10);
         }
         assertEquals(read, reads.get(), "files that did not change are read");
     }

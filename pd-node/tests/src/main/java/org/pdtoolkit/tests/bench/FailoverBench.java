@@ -24,14 +24,11 @@ public final class FailoverBench {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
     private static final int COUNT_MAX = 64;
 
-    /** Enough for the members to have settled when the next time is taken. */
-    public static final int ANSWERS_BETWEEN = 200;
-
     /**
      * What to do with the leader, and how.
      *
      * @param countMax timestamps that a request asks for at most
-     * @param answersBetween that each client gets between two faults; five times as many at first
+     * @param timed whether the times are to mean something, which takes much more load
      * @param beforeKill told how many were killed before
      */
     public record Plan(
@@ -39,11 +36,16 @@ public final class FailoverBench {
             int pauses,
             int transfers,
             int countMax,
-            int answersBetween,
+            boolean timed,
             IntConsumer beforeKill) {
         /** For tests: what can go wrong does so at a fault, and times are not looked at. */
         public Plan(int kills, int pauses, int transfers, IntConsumer beforeKill) {
-            this(kills, pauses, transfers, COUNT_MAX, 40, beforeKill);
+            this(kills, pauses, transfers, COUNT_MAX, false, beforeKill);
+        }
+
+        /** What each client gets between two faults. Timed members have to settle meanwhile. */
+        int answersBetween() {
+            return timed ? 200 : 40;
         }
     }
 
@@ -145,9 +147,10 @@ public final class FailoverBench {
         double[] transferGaps = new double[plan.transfers()];
         try {
             for (int i = 0; i < 2; i++) {
-                clients.add(new TsoClient(cluster.endpoints(), i, plan.countMax()).eager().start());
+                TsoClient client = new TsoClient(cluster.endpoints(), i, plan.countMax());
+                clients.add((plan.timed() ? client.eager() : client).start());
             }
-            awaitTimestamps(5 * plan.answersBetween());
+            awaitTimestamps((plan.timed() ? 5 : 1) * plan.answersBetween());
             List<long[]> killSpans = new ArrayList<>();
             for (int i = 0; i < plan.kills(); i++) {
                 plan.beforeKill().accept(i);
@@ -282,7 +285,7 @@ public final class FailoverBench {
         String storages = arguments.length > 2 ? arguments[2] : "file,file,file";
         int pauses = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 5;
         int countMax = arguments.length > 4 ? Integer.parseInt(arguments[4]) : COUNT_MAX;
-        Plan plan = new Plan(kills, pauses, transfers, countMax, ANSWERS_BETWEEN, killed -> {});
+        Plan plan = new Plan(kills, pauses, transfers, countMax, true, killed -> {});
         Result result = run(List.of(storages.split(",")), directory, plan);
         System.out.println(result.json());
         result.violations().forEach(System.err::println);

@@ -18,8 +18,8 @@ import org.pdtoolkit.wire.meta_storagepb.PutRequest;
 public final class KvWriter implements AutoCloseable {
     private static final AtomicInteger WRITERS = new AtomicInteger();
     private static final int CALL_MILLIS = 1_000;
-    private static final long PAUSE_NANOS = 2_000_000;
-    private static final long RETRY_NANOS = 20_000_000;
+    private static final long PAUSE_NANOS = 6_000_000;
+    private static final long RETRY_NANOS = 60_000_000;
 
     private final PdEndpoints endpoints;
 

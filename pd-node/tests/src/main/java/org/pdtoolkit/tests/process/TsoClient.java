@@ -24,7 +24,8 @@ public final class TsoClient implements AutoCloseable {
     private static final int LOGICAL_BITS = 18;
     private static final int COUNT_MAX = 64;
     private static final int ANSWER_MILLIS = 1_000;
-    private static final long RETRY_NANOS = 20_000_000;
+    private static final long RETRY_NANOS = 60_000_000;
+    private static final long EAGER_RETRY_NANOS = 20_000_000;
 
     /** Without it, client and leader keep a core busy that the others need to come back. */
     private static final long PAUSE_NANOS = 8_000_000;
@@ -41,6 +42,7 @@ public final class TsoClient implements AutoCloseable {
     private final SplittableRandom random;
     private final Thread thread;
     private long pauseNanos = PAUSE_NANOS;
+    private long retryNanos = RETRY_NANOS;
     private volatile boolean running = true;
     private volatile int answered;
     private volatile String lastError = "none";
@@ -70,6 +72,7 @@ public final class TsoClient implements AutoCloseable {
     /** Lets it ask often enough to measure the time without a timestamp; before its start. */
     public TsoClient eager() {
         pauseNanos = EAGER_PAUSE_NANOS;
+        retryNanos = EAGER_RETRY_NANOS;
         return this;
     }
 
@@ -119,7 +122,7 @@ public final class TsoClient implements AutoCloseable {
                 useStream(leader.get(), cluster);
             }
             if (answered == before) {
-                endpoints.pause(RETRY_NANOS);
+                endpoints.pause(retryNanos);
             }
         }
     }

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,11 +38,14 @@ import org.junit.jupiter.api.Test;
  * already; these rules cover what no pom can: parts of the JDK, and packages of one module.
  */
 class ArchitectureTest {
+    private static final Pattern GENERATED = Pattern.compile(".*/org/pdtoolkit/wire/\\w+/.*");
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                     .withImportOption(location -> !location.contains("-tests.jar"))
+                    // Generated from the protocols, and larger than all the rest.
+                    .withImportOption(location -> !location.matches(GENERATED))
                     .importPackages("org.pdtoolkit");
 
     private static final String RAFT = "org.pdtoolkit.raft..";

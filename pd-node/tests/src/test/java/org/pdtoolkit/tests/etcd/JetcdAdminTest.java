@@ -41,26 +41,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.server.offline.SnapshotCommand;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 
 /**
- * Maintenance, members, users and roles through jetcd, plain and over TLS; at last with a token
- * across a kill of the leader.
+ * Maintenance, members, users and roles through jetcd over TLS; at last with a token across a kill
+ * of the leader.
  */
-@ParameterizedClass
-@EnumSource(JetcdCluster.Transport.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class JetcdAdminTest {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
@@ -68,17 +65,19 @@ class JetcdAdminTest {
     private static JetcdCluster cluster;
     private static Client client;
 
-    @Parameter private JetcdCluster.Transport transport;
+    JetcdCluster.Transport transport() {
+        return JetcdCluster.Transport.TLS;
+    }
 
-    @BeforeParameterizedClassInvocation
-    static void start(JetcdCluster.Transport transport, @TempDir Path directory) throws Exception {
-        cluster = new JetcdCluster(transport, directory, "--bcrypt-cost=4");
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new JetcdCluster(transport(), directory, "--bcrypt-cost=4");
         cluster.start();
         client = cluster.client();
     }
 
-    @AfterParameterizedClassInvocation
-    static void stop() {
+    @AfterAll
+    void stop() {
         cluster.close();
     }
 
@@ -406,7 +405,7 @@ class JetcdAdminTest {
     @Test
     void nobodyGetsInWithoutThePassword() throws Exception {
         String nobody =
-                switch (transport) {
+                switch (transport()) {
                     case PLAIN -> "INVALID_ARGUMENT: etcdserver: user name is empty";
                     // The user that the certificate names does not exist.
                     case TLS -> DENIED;
@@ -438,7 +437,7 @@ class JetcdAdminTest {
 
     @Test
     void aCertificateNamesItsUser() throws Exception {
-        assumeTrue(transport == JetcdCluster.Transport.TLS);
+        assumeTrue(transport() == JetcdCluster.Transport.TLS);
         try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
             KV kv = users.anonymous().getKVClient();
             Auth auth = users.root().getAuthClient();

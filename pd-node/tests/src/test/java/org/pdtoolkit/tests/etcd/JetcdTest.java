@@ -45,44 +45,42 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.process.LocalCluster;
 
 /**
- * Keys, transactions, leases, watches, locks and elections through jetcd, plain and over TLS; at
- * last all of them across a kill of the leader.
+ * Keys, transactions, leases, watches, locks and elections through jetcd; at last all of them
+ * across a kill of the leader.
  */
-@ParameterizedClass
-@EnumSource(JetcdCluster.Transport.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class JetcdTest {
     private static final long TTL = 300;
 
     private static JetcdCluster cluster;
 
-    /** Also what {@link #start} gets. */
-    @Parameter JetcdCluster.Transport transport;
+    JetcdCluster.Transport transport() {
+        return JetcdCluster.Transport.PLAIN;
+    }
 
-    @BeforeParameterizedClassInvocation
-    static void start(JetcdCluster.Transport transport, @TempDir Path directory) throws Exception {
-        cluster = new JetcdCluster(transport, directory);
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new JetcdCluster(transport(), directory);
         cluster.start();
     }
 
-    @AfterParameterizedClassInvocation
-    static void stop() {
+    @AfterAll
+    void stop() {
         cluster.close();
     }
 

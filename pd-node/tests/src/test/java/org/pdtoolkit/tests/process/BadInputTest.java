@@ -15,10 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +27,24 @@ class BadInputTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int GARBAGE_CONNECTIONS = 10_000;
 
+    @TempDir static Path shared;
+
+    /** One member, for what must leave it as it is. */
+    private static LocalCluster lone;
+
     @TempDir Path directory;
+
+    @BeforeAll
+    static void start() {
+        lone = new LocalCluster(List.of("file"), shared, List.of());
+        lone.start();
+        lone.awaitLeader(PATIENCE);
+    }
+
+    @AfterAll
+    static void stop() {
+        lone.close();
+    }
 
     @Test
     void aFlagTypoNamesTheFlagMeant() {
@@ -55,22 +72,18 @@ class BadInputTest {
 
     @Test
     void twoNodesOnOneDataDirAreRefused() {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
-            cluster.start();
-            cluster.awaitLeader(PATIENCE);
-            int port = Ports.free(2);
-            NodeProcess second =
-                    run(
-                            "second",
-                            List.of(
-                                    "--name=pd1",
-                                    "--data-dir=" + directory.resolve("pd1").resolve("data"),
-                                    "--client-urls=http://127.0.0.1:" + port,
-                                    "--peer-urls=http://127.0.0.1:" + (port + 1)));
-            assertEquals(1, second.await(30));
-            refusedCleanly(second, directory.resolve("pd1").resolve("data").toString());
-            assertTrue(cluster.leader().isPresent(), "the first node must not notice");
-        }
+        int port = Ports.free(2);
+        NodeProcess second =
+                run(
+                        "second",
+                        List.of(
+                                "--name=pd1",
+                                "--data-dir=" + shared.resolve("pd1").resolve("data"),
+                                "--client-urls=http://127.0.0.1:" + port,
+                                "--peer-urls=http://127.0.0.1:" + (port + 1)));
+        assertEquals(1, second.await(30));
+        refusedCleanly(second, shared.resolve("pd1").resolve("data").toString());
+        assertTrue(lone.leader().isPresent(), "the first node must not notice");
     }
 
     /** As in etcd: once a data dir holds a member, nobody can talk it into being another one. */
@@ -103,57 +116,19 @@ class BadInputTest {
     }
 
     @Test
-    void aWipedMemberIsRefusedInsteadOfVotingWithAnEmptyMemory() throws IOException {
-        try (LocalCluster cluster =
-                new LocalCluster(List.of("file", "file", "file"), directory, List.of())) {
-            cluster.start();
-            String leader = cluster.awaitLeader(PATIENCE);
-            NodeProcess victim =
-                    cluster.nodes().stream()
-                            .filter(n -> !n.name().equals(leader))
-                            .findFirst()
-                            .orElseThrow();
-            String url = cluster.clientUrl(victim.name());
-            LocalCluster.await(
-                    "the member's client URLs at the leader",
-                    PATIENCE,
-                    () ->
-                            cluster.endpoints()
-                                    .members(cluster.endpoints().leaderUrl().orElse(url))
-                                    .map(
-                                            m ->
-                                                    m.getMembersList().stream()
-                                                            .allMatch(
-                                                                    x ->
-                                                                            x.getClientUrlsCount()
-                                                                                    == 1))
-                                    .orElse(false));
-            victim.kill();
-            deleteTree(directory.resolve(victim.name()).resolve("data"));
-            victim.start();
-            assertEquals(1, victim.await(30));
-            refusedCleanly(victim, "has already been bootstrapped");
-        }
-    }
-
-    @Test
     void tenThousandGarbageConnectionsOnBothPortsHurtNobody() throws IOException {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
-            cluster.start();
-            cluster.awaitLeader(PATIENCE);
-            URI client = URI.create(cluster.clientUrls().get(0));
-            SplittableRandom random = new SplittableRandom(7);
-            try (TsoClient load = new TsoClient(cluster.endpoints(), 1).start()) {
-                LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > 100);
-                for (int i = 0; i < GARBAGE_CONNECTIONS; i++) {
-                    garbage(client.getPort() + i % 2, random);
-                }
-                int before = load.answered();
-                LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > before + 100);
+        URI client = URI.create(lone.clientUrls().get(0));
+        SplittableRandom random = new SplittableRandom(7);
+        try (TsoClient load = new TsoClient(lone.endpoints(), 1).start()) {
+            LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > 100);
+            for (int i = 0; i < GARBAGE_CONNECTIONS; i++) {
+                garbage(client.getPort() + i % 2, random);
             }
-            assertTrue(cluster.nodes().get(0).isAlive());
-            noStackTrace(cluster.nodes().get(0));
+            int before = load.answered();
+            LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > before + 100);
         }
+        assertTrue(lone.nodes().get(0).isAlive());
+        noStackTrace(lone.nodes().get(0));
     }
 
     private static void garbage(int port, SplittableRandom random) throws IOException {
@@ -168,16 +143,12 @@ class BadInputTest {
 
     @Test
     void anHttpClientOnThePeerPortIsToldWhichPortItWants() throws IOException {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
-            cluster.start();
-            cluster.awaitLeader(PATIENCE);
-            int peer = URI.create(cluster.clientUrls().get(0)).getPort() + 1;
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), peer)) {
-                socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes());
-                String answer = new String(socket.getInputStream().readAllBytes());
-                assertTrue(answer.startsWith("HTTP/1.1 421 "), answer);
-                assertTrue(answer.contains("client port"), answer);
-            }
+        int peer = URI.create(lone.clientUrls().get(0)).getPort() + 1;
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), peer)) {
+            socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes());
+            String answer = new String(socket.getInputStream().readAllBytes());
+            assertTrue(answer.startsWith("HTTP/1.1 421 "), answer);
+            assertTrue(answer.contains("client port"), answer);
         }
     }
 
@@ -197,13 +168,5 @@ class BadInputTest {
 
     private static void noStackTrace(NodeProcess node) {
         assertNotEquals(true, node.output().contains("\tat "), node.output());
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        try (Stream<Path> paths = Files.walk(root)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

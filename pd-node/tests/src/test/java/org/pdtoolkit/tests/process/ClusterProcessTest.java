@@ -49,7 +49,9 @@ class ClusterProcessTest {
         cluster.close();
     }
 
+    /** {@link StaticClusterTest} shows that of one member and of five. */
     @Test
+    @Tag("long")
     void itKeepsItsIdsThroughARestart() {
         StaticClusterTest.restart(cluster);
     }

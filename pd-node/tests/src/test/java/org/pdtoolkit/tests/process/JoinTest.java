@@ -144,22 +144,36 @@ class JoinTest {
     }
 
     @Test
-    void joiningOneselfIsForbidden() {
+    void whoCannotJoinIsToldWhy() {
+        joiningOneselfIsForbidden();
+        thePeerPortIsTheWrongOne();
+        anotherMemberThatHasNotStartedKeepsNewOnesOut();
+    }
+
+    @Test
+    void membersJoinAndComeBackWithTheirDataOrAsNewOnes() throws IOException {
+        NodeProcess second = newMembersJoinOneAfterTheOther();
+        whoLostItsDataIsRefusedUntilItIsRemoved(second);
+        whoWasDeletedRejoinsAsANewMemberOnly(second);
+        withDataNobodyIsAskedAnything(second);
+    }
+
+    private void joiningOneselfIsForbidden() {
         int port = Ports.free(2);
-        NodeProcess node = member("pd2", port, "http://127.0.0.1:" + port);
+        NodeProcess node = member("self", port, "http://127.0.0.1:" + port);
         node.start();
         refused(node, "join self is forbidden");
     }
 
     /** One member becomes two, then three; the first goes on without a restart. */
-    @Test
-    void newMembersJoinOneAfterTheOther() {
+    private NodeProcess newMembersJoinOneAfterTheOther() {
         long pid = cluster.nodes().get(0).pid();
-        startedMember("pd2");
+        NodeProcess second = startedMember("pd2");
         startedMember("pd3");
         assertEquals(3, list().size());
         assertEquals(pid, cluster.nodes().get(0).pid());
         assertTrue(cluster.nodes().get(0).isAlive());
+        return second;
     }
 
     /** A cluster with a place for the member whose ports begin there. */
@@ -176,20 +190,13 @@ class JoinTest {
                 dataDir("pd2").resolve("join"), "pd1=" + peerUrl("pd1") + ",pd2=" + peerUrl);
     }
 
-    /** Added, but it failed before its first entry: the file in its data dir tells the way. */
+    /**
+     * Added, but it failed before its first entry: the file in its data dir tells the way. The
+     * cluster counts on it already: were it to give up, nothing would work any more.
+     */
     @Test
-    void whoFailedAfterBeingAddedGoesOn() throws IOException {
-        int port = Ports.free(2);
-        keepJoined(added(port));
-        NodeProcess node = member("pd2", port, clientUrl);
-        node.start();
-        awaitNamed(node);
-        assertEquals(2, list().size());
-    }
-
-    /** The cluster counts on it already: were it to give up, nothing would work any more. */
-    @Test
-    void whoIsAddedWaitsForABusyCluster() throws IOException, InterruptedException {
+    void whoFailedAfterBeingAddedGoesOnAndWaitsForABusyCluster()
+            throws IOException, InterruptedException {
         int port = Ports.free(2);
         keepJoined(added(port));
         cluster.node("pd1").pause();
@@ -199,6 +206,7 @@ class JoinTest {
         TimeUnit.SECONDS.sleep(5);
         cluster.node("pd1").resume();
         awaitNamed(node);
+        assertEquals(2, list().size());
     }
 
     /** Killed, or cut off, between being added and keeping the answer: its place is its own. */
@@ -213,8 +221,7 @@ class JoinTest {
     }
 
     /** The same without that file: nobody can tell whose place it is. */
-    @Test
-    void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
+    private void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
         members()
                 .memberAdd(
                         MemberAddRequest.newBuilder()
@@ -226,10 +233,7 @@ class JoinTest {
         refused(node, "there is a member that has not joined successfully");
     }
 
-    @Test
-    void whoLostItsDataIsRefusedUntilItIsRemoved() throws IOException {
-        NodeProcess node = startedMember("pd2");
-        startedMember("pd3");
+    private void whoLostItsDataIsRefusedUntilItIsRemoved(NodeProcess node) throws IOException {
         node.kill();
         wipe("pd2");
         node.start();
@@ -240,10 +244,7 @@ class JoinTest {
         awaitNamed(node);
     }
 
-    @Test
-    void whoWasDeletedRejoinsAsANewMemberOnly() throws IOException {
-        NodeProcess node = startedMember("pd2");
-        startedMember("pd3");
+    private void whoWasDeletedRejoinsAsANewMemberOnly(NodeProcess node) throws IOException {
         remove("pd2");
         assertEquals(REMOVED, node.await(END_SECONDS), node.output());
         assertTrue(node.output().contains("was removed from the cluster"), node.output());
@@ -255,9 +256,7 @@ class JoinTest {
         awaitNamed(node);
     }
 
-    @Test
-    void withDataNobodyIsAskedAnything() {
-        NodeProcess node = startedMember("pd2");
+    private void withDataNobodyIsAskedAnything(NodeProcess node) {
         node.stop();
         NodeProcess again =
                 new NodeProcess(
@@ -272,7 +271,7 @@ class JoinTest {
                         directory.resolve("again.log"));
         joined.add(again);
         again.start();
-        cluster.awaitLeader(PATIENCE);
+        await("its leader", () -> !again.isAlive() || again.output().contains("raft leader: "));
         assertTrue(again.isAlive(), again.output());
     }
 
@@ -290,9 +289,8 @@ class JoinTest {
                 .getMembersList();
     }
 
-    @Test
-    void thePeerPortIsTheWrongOne() {
-        NodeProcess node = member("pd2", Ports.free(2), peerUrl("pd1"));
+    private void thePeerPortIsTheWrongOne() {
+        NodeProcess node = member("astray", Ports.free(2), peerUrl("pd1"));
         node.start();
         refused(node, "is a peer URL");
         assertTrue(node.output().contains(clientUrl), node.output());

@@ -179,6 +179,8 @@ class MembershipProcessTest {
         start(lost);
         assertEquals(1, lost.await(END_SECONDS), lost.output());
         assertTrue(lost.output().contains("has already been bootstrapped"), lost.output());
+        String lastWords = lost.output().substring(lost.output().lastIndexOf(" starts: "));
+        assertTrue(lastWords.contains("pd-node:") && !lastWords.contains("\tat "), lastWords);
 
         wipe(name);
         remove(name);

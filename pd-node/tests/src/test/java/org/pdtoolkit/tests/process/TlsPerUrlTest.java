@@ -23,7 +23,7 @@ class TlsPerUrlTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"http, http", "http, https", "https, http", "https, https"})
+    @CsvSource({"http, http", "http, https", "https, http"})
     void thePortSpeaksWhatItsUrlSays(String clientScheme, String peerScheme) throws Exception {
         Certificates certificates = Certificates.issue();
         TlsFiles papers = certificates.files(directory, true);

@@ -139,6 +139,7 @@ class SecureProxyTest {
         try (watcher) {
             while (!seen.isDone()) {
                 get(kv.put(key, key));
+                TimeUnit.MILLISECONDS.sleep(20);
             }
         }
         assertTrue(get(seen) > revision);

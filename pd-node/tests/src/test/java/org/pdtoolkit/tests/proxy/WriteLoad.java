@@ -20,7 +20,7 @@ import org.pdtoolkit.tests.process.PdEndpoints;
  */
 final class WriteLoad implements AutoCloseable {
     private static final int CALL_SECONDS = 10;
-    private static final long PAUSE_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = 15_000_000;
 
     private final KV kv;
     private final ProxyProcess proxy;

@@ -59,7 +59,7 @@ class WrongClocksTest {
                                     0,
                                     TRANSFERS,
                                     COUNT_MAX,
-                                    FailoverBench.ANSWERS_BETWEEN,
+                                    true,
                                     killed -> setClocks(cluster)));
             System.out.println(result.json());
             assertEquals(List.of(), result.violations());

@@ -1,0 +1,12 @@
+package org.pdtoolkit.tests.etcd;
+
+import org.junit.jupiter.api.Tag;
+
+/** The same without TLS. */
+@Tag("long")
+class JetcdPlainAdminTest extends JetcdAdminTest {
+    @Override
+    JetcdCluster.Transport transport() {
+        return JetcdCluster.Transport.PLAIN;
+    }
+}
