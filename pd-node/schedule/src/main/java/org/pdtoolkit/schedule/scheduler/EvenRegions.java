@@ -124,7 +124,7 @@ final class EvenRegions {
 
         private Operator moveFrom(Store source) {
             for (int tries = quota.of(source.id()); tries > 0; tries--) {
-                Region region = pick(source);
+                Region region = pickNoSplinter(source);
                 Operator operator = region == null ? null : move(region, source);
                 if (operator != null) {
                     quota.succeeded(source.id());
@@ -133,6 +133,20 @@ final class EvenRegions {
             }
             quota.failed(source.id());
             return null;
+        }
+
+        /**
+         * A small region takes as many commands as any, evens little out and may soon be merged.
+         */
+        private Region pickNoSplinter(Store source) {
+            Region first = pick(source);
+            if (first == null || 2 * first.flow().sizeMib() >= field.averageRegionMib()) {
+                return first;
+            }
+            Region second = pick(source);
+            return second != null && second.flow().sizeMib() > first.flow().sizeMib()
+                    ? second
+                    : first;
         }
 
         /** A pending peer says that the disk is overloaded, so that one leaves first. */

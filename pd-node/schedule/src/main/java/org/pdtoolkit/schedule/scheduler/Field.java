@@ -22,7 +22,7 @@ interface Field {
     /** In regions; by how much stores may differ. 0: what is usual for a cluster of this size. */
     double tolerance();
 
-    long averageRegionMib();
+    double averageRegionMib();
 
     /** Peers on the store that has most of them. */
     int mostRegions();

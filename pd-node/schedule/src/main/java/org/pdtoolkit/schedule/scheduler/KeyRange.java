@@ -83,8 +83,8 @@ final class KeyRange implements Field {
     }
 
     @Override
-    public long averageRegionMib() {
-        return regions == 0 ? 0 : mib / regions;
+    public double averageRegionMib() {
+        return regions == 0 ? 0 : (double) mib / regions;
     }
 
     @Override

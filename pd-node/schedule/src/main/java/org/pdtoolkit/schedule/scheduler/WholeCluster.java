@@ -32,9 +32,9 @@ record WholeCluster(Cluster cluster, List<KeySpan> spans) implements Field {
     }
 
     @Override
-    public long averageRegionMib() {
+    public double averageRegionMib() {
         int regions = cluster.regions().size();
-        return regions == 0 ? 0 : cluster.regions().sizeMib() / regions;
+        return regions == 0 ? 0 : (double) cluster.regions().sizeMib() / regions;
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,25 @@ class BalanceRegionTest {
     private static void reportFree(Crowd crowd, long storeId, long gib) {
         StoreStats stats = StoreStats.ofSpace(1_024L << 30, gib << 30, 1L << 30);
         crowd.store(storeId).heartbeat(stats, crowd.cluster.now());
+    }
+
+    /** By chance alone it would be every second one. */
+    @Test
+    void smallRegionsAreMovedSeldom() {
+        Crowd crowd = crowd("100 0").lead(1, 100, 2);
+        int small = 0;
+        for (int i = 0; i < 300; i++) {
+            long id = crowd.rounds(scheduler(crowd)).get(0).regionId();
+            small += crowd.cluster.regions().get(id).flow().sizeMib() == 2 ? 1 : 0;
+        }
+        assertTrue(small > 0 && small < 100, small + " of 300");
+    }
+
+    /** The average is 9.99 MiB, so 10 regions are 99 MiB and not 90. */
+    @Test
+    void theToleranceIsOfRegionsOfTheExactAverageSize() {
+        Crowd crowd = crowd("100 99").lead(2, 1, 8).set(Setting.TOLERANT_SIZE_RATIO, 10.0);
+        assertEquals(99, Tolerance.regionMib(crowd.cluster));
     }
 
     @Test
