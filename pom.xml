@@ -63,8 +63,10 @@
     <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
     <test.jvm.brief>${test.jvm.memory} -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
     <test.jvm.arguments>${test.jvm.brief}</test.jvm.arguments>
-    <!-- For modules whose tests compute for long enough to gain from the JVM's second compiler. -->
-    <test.jvm.computing>${test.jvm.memory} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Dpd.verify=true</test.jvm.computing>
+    <!-- For modules whose tests compute for long enough to gain from the JVM's second compiler, but not
+         from its most thorough work. -->
+    <test.jvm.hasty>-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0 -XX:-UseLoopPredicate -XX:-PartialPeelLoop</test.jvm.hasty>
+    <test.jvm.computing>${test.jvm.memory} ${test.jvm.hasty} -Dpd.verify=true</test.jvm.computing>
   </properties>
 
   <dependencyManagement>

@@ -17,7 +17,7 @@
 
   <properties>
     <!-- Most of the time these tests wait for processes they have started. -->
-    <test.forks>4</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -104,7 +104,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- So the tests of whole clusters come first: they take longest. -->
+          <!-- So the tests of whole clusters come early: they take longest. Those of the structure come
+               first, while the others wait for the archive of the nodes' classes. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
@@ -177,7 +178,7 @@
                 <id>default-test</id>
                 <configuration>
                   <includes>
-                    <include>**/architecture/*Test.java</include>
+                    <include>**/structure/*Test.java</include>
                     <include>**/docs/*Test.java</include>
                   </includes>
                 </configuration>

@@ -1,4 +1,4 @@
-package org.pdtoolkit.tests.architecture;
+package org.pdtoolkit.tests.structure;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.INTERFACES;
