@@ -54,7 +54,7 @@ final class HotRankV2 extends HotRank {
         double low = Math.min(source, target);
         double down = source < target ? -moved : moved;
         double least = leastRates.of(dimension);
-        int score = zones.score(high, low, down, higher.tenth().of(dimension), least);
+        int score = zones.score(high, low, down, higher.candidates().tenth().of(dimension), least);
         if (score <= 0) {
             return score;
         }

@@ -92,7 +92,7 @@ final class HotSearch {
         for (HotStore from : sources) {
             for (HotStore to : targets) {
                 if (from != to && alike(from, to)) {
-                    from.movable().forEach(peer -> weigh(from, to, peer, movesBack));
+                    from.candidates().movable().forEach(peer -> weigh(from, to, peer, movesBack));
                 }
             }
         }
@@ -158,7 +158,7 @@ final class HotSearch {
             return null;
         }
         double part = config.number(HotSetting.SPLIT_THRESHOLDS);
-        for (Candidate hot : store.movable()) {
+        for (Candidate hot : store.candidates().movable()) {
             if (rank.decides(d -> hot.loads().of(d) > store.current().of(d) * part)) {
                 Region region = places.movable(hot.peer());
                 Operator split =
@@ -181,7 +181,7 @@ final class HotSearch {
         Verdict verdict = consider(from, to, peer, null);
         HotMove found = best == null ? null : best.move();
         if (movesBack && rank.wantsMoveBack(verdict, found)) {
-            for (Candidate back : to.movable()) {
+            for (Candidate back : to.candidates().movable()) {
                 boolean leads = kind == HotKind.READ_PEER && back.peer().leads();
                 if (!leads && back.peer().regionId() != peer.peer().regionId()) {
                     consider(from, to, peer, back);

@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.scheduler;
 
-import java.util.List;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
@@ -15,8 +14,6 @@ import org.pdtoolkit.schedule.store.Store;
  * @param most the higher one of both: what it surely has already
  * @param hotPeers how many it has now
  * @param pendingPeers how many are on their way, in or out
- * @param movable its hot peers that may move now
- * @param tenth what its tenth hottest peer carries in each dimension; endless when there are fewer
  * @param average of all stores that are compared with it
  * @param deviation of them, as a part of the average
  */
@@ -28,8 +25,7 @@ record HotStore(
         Loads most,
         int hotPeers,
         double pendingPeers,
-        List<Candidate> movable,
-        Loads tenth,
+        HotCandidates candidates,
         Loads average,
         Loads deviation) {
 

@@ -1,25 +1,17 @@
 package org.pdtoolkit.schedule.scheduler;
 
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.scheduler.HotPlans.Pending;
-import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
 
 /** Makes {@link HotStore}s from what is reported and what is planned. */
 final class HotStores {
-    private static final int TENTH = 10;
-    private static final Loads ENDLESS = Loads.NONE.each(none -> Double.MAX_VALUE);
-
     /**
      * What is asked.
      *
@@ -69,8 +61,6 @@ final class HotStores {
 
     private static HotStore store(
             Question question, StoreLoad load, Pending change, Loads average, Loads deviation) {
-        List<Candidate> hot =
-                load.peers().stream().map(peer -> new Candidate(peer, peer.loads())).toList();
         Loads current = load.rates();
         Loads future = current.plus(change.of(question.kind().traffic()));
         return new HotStore(
@@ -79,61 +69,10 @@ final class HotStores {
                 future,
                 current.min(future),
                 current.max(future),
-                hot.size(),
+                load.peers().size(),
                 Math.abs(change.peers()),
-                movable(question, hot),
-                tenth(hot),
+                new HotCandidates(question, load.peers()),
                 average,
                 deviation);
-    }
-
-    private static List<Candidate> movable(Question question, List<Candidate> hot) {
-        List<Candidate> hottest = hot;
-        if (hot.size() > question.most()) {
-            hottest =
-                    hottest(
-                            sorted(hot, question.dimensions().get(0)),
-                            sorted(hot, question.dimensions().get(1)),
-                            question.most());
-        }
-        return hottest.stream().filter(one -> question.movable().test(one.peer())).toList();
-    }
-
-    /** In turn the next one of each list. */
-    private static List<Candidate> hottest(
-            List<Candidate> byFirst, List<Candidate> bySecond, int most) {
-        Set<Candidate> hottest = new LinkedHashSet<>();
-        for (int i = 0; i < byFirst.size() && hottest.size() < most; i++) {
-            hottest.add(byFirst.get(i));
-            if (hottest.size() < most) {
-                hottest.add(bySecond.get(i));
-            }
-        }
-        return List.copyOf(hottest);
-    }
-
-    private static List<Candidate> sorted(List<Candidate> hot, Dimension dimension) {
-        return hot.stream()
-                .sorted(Comparator.comparingDouble(one -> -one.loads().of(dimension)))
-                .toList();
-    }
-
-    private static Loads tenth(List<Candidate> hot) {
-        return hot.size() < TENTH
-                ? ENDLESS
-                : new Loads(
-                        tenth(hot, Loads::bytes),
-                        tenth(hot, Loads::keys),
-                        tenth(hot, Loads::queries),
-                        tenth(hot, Loads::cpu));
-    }
-
-    private static double tenth(List<Candidate> hot, ToDoubleFunction<Loads> dimension) {
-        double[] sorted =
-                hot.stream()
-                        .mapToDouble(o -> dimension.applyAsDouble(o.loads()))
-                        .sorted()
-                        .toArray();
-        return sorted[sorted.length - TENTH];
     }
 }

@@ -1,0 +1,104 @@
+package org.pdtoolkit.schedule.scheduler;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import org.pdtoolkit.schedule.hot.Dimension;
+import org.pdtoolkit.schedule.hot.HotPeer;
+import org.pdtoolkit.schedule.hot.Loads;
+import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
+import org.pdtoolkit.schedule.scheduler.HotStores.Question;
+
+/**
+ * The hot peers of one store. They are sorted and sifted only when somebody asks: as a rule no
+ * store has too much, and a hundred stores have a hundred thousand of them.
+ */
+final class HotCandidates {
+    private static final int TENTH = 10;
+    private static final Loads ENDLESS = Loads.NONE.each(none -> Double.MAX_VALUE);
+
+    private final Question question;
+    private final List<HotPeer> peers;
+
+    /** Null until asked for, as is the next one. */
+    private List<Candidate> movable;
+
+    private Loads tenth;
+
+    HotCandidates(Question question, List<HotPeer> peers) {
+        this.question = question;
+        this.peers = peers;
+    }
+
+    /** Those that may move now. */
+    List<Candidate> movable() {
+        if (movable == null) {
+            movable = movable(question, all());
+        }
+        return movable;
+    }
+
+    /** What the tenth hottest carries in each dimension; endless when there are fewer. */
+    Loads tenth() {
+        if (tenth == null) {
+            tenth = tenth(all());
+        }
+        return tenth;
+    }
+
+    private List<Candidate> all() {
+        return peers.stream().map(peer -> new Candidate(peer, peer.loads())).toList();
+    }
+
+    private static List<Candidate> movable(Question question, List<Candidate> hot) {
+        List<Candidate> hottest = hot;
+        if (hot.size() > question.most()) {
+            hottest =
+                    hottest(
+                            sorted(hot, question.dimensions().get(0)),
+                            sorted(hot, question.dimensions().get(1)),
+                            question.most());
+        }
+        return hottest.stream().filter(one -> question.movable().test(one.peer())).toList();
+    }
+
+    /** In turn the next one of each list. */
+    private static List<Candidate> hottest(
+            List<Candidate> byFirst, List<Candidate> bySecond, int most) {
+        Set<Candidate> hottest = new LinkedHashSet<>();
+        for (int i = 0; i < byFirst.size() && hottest.size() < most; i++) {
+            hottest.add(byFirst.get(i));
+            if (hottest.size() < most) {
+                hottest.add(bySecond.get(i));
+            }
+        }
+        return List.copyOf(hottest);
+    }
+
+    private static List<Candidate> sorted(List<Candidate> hot, Dimension dimension) {
+        return hot.stream()
+                .sorted(Comparator.comparingDouble(one -> -one.loads().of(dimension)))
+                .toList();
+    }
+
+    private static Loads tenth(List<Candidate> hot) {
+        return hot.size() < TENTH
+                ? ENDLESS
+                : new Loads(
+                        tenth(hot, Loads::bytes),
+                        tenth(hot, Loads::keys),
+                        tenth(hot, Loads::queries),
+                        tenth(hot, Loads::cpu));
+    }
+
+    private static double tenth(List<Candidate> hot, ToDoubleFunction<Loads> dimension) {
+        double[] sorted =
+                hot.stream()
+                        .mapToDouble(o -> dimension.applyAsDouble(o.loads()))
+                        .sorted()
+                        .toArray();
+        return sorted[sorted.length - TENTH];
+    }
+}
