@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
@@ -55,14 +56,19 @@ class RenewedCertificatesTest {
     /** What a client shows now, and whom it trusts. */
     private volatile Identity client;
 
-    private record Identity(X509Bundle shown, List<X509Bundle> trusted) {
+    private record Identity(KeyManagerFactory keys, List<X509Bundle> trusted) {
+        /** Once for all connections: a key store takes longer to make than a handshake. */
+        Identity(X509Bundle shown, List<X509Bundle> trusted) throws Exception {
+            this(shown.toKeyManagerFactory(), trusted);
+        }
+
         SslContext grpc() throws Exception {
             return GrpcSslContexts.forClient()
                     .trustManager(
                             trusted.stream()
                                     .map(X509Bundle::getRootCertificate)
                                     .toArray(X509Certificate[]::new))
-                    .keyManager(shown.toKeyManagerFactory())
+                    .keyManager(keys)
                     .build();
         }
     }
@@ -80,7 +86,8 @@ class RenewedCertificatesTest {
                         Optional.of(folder.resolve("ca.pem")));
         trust(files, oldAuthority);
         write(files, oldNode);
-        client = new Identity(oldNode, List.of(oldAuthority, newAuthority));
+        Identity outdated = new Identity(oldNode, List.of(oldAuthority, newAuthority));
+        client = outdated;
         List<Thread> clients = new ArrayList<>();
         try (LocalCluster cluster =
                 new LocalCluster(
@@ -113,7 +120,7 @@ class RenewedCertificatesTest {
             LocalCluster.await(
                     "refusal of the old authority",
                     GONE,
-                    () -> cluster.clientUrls().stream().allMatch(url -> refuses(url, oldNode)));
+                    () -> cluster.clientUrls().stream().allMatch(url -> refuses(url, outdated)));
             awaitMoreWrites();
             writing = false;
             for (Thread thread : clients) {
@@ -217,8 +224,8 @@ class RenewedCertificatesTest {
         }
     }
 
-    private boolean refuses(String url, X509Bundle shown) {
-        ManagedChannel channel = connect(url, new Identity(shown, client.trusted()));
+    private boolean refuses(String url, Identity shown) {
+        ManagedChannel channel = connect(url, shown);
         try {
             put(channel, url);
             return false;
@@ -246,7 +253,7 @@ class RenewedCertificatesTest {
     private String shownAt(String url) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
-                client.shown().toKeyManagerFactory().getKeyManagers(),
+                client.keys().getKeyManagers(),
                 InsecureTrustManagerFactory.INSTANCE.getTrustManagers(),
                 null);
         URI uri = URI.create(url);
