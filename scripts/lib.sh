@@ -246,6 +246,8 @@ make_archives() {
     done
     find_class_path "$node" && date_jars || return 1
     PD_NODE_JAVA_OPTS='-XX:+UseParallelGC -Xmx256m' find_node_flags "$node"
+    # Only newer JVMs keep what their compilers have learnt.
+    ((java_major >= 24)) || jvm_flags+=(-XX:TieredStopAtLevel=1)
     start_trainee "$work" "$port" 1
     if ((java_major >= 24)); then
         jvm_flags+=(-XX:AOTMode=record "-XX:AOTConfiguration=$work/pd-node.classes")
