@@ -231,21 +231,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
-          <dependencies>
-            <!-- On the processor path Error Prone would be loaded anew for each compilation. -->
-            <dependency>
-              <groupId>org.codehaus.plexus</groupId>
-              <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <version>2.15.0</version>
-            </dependency>
-            <dependency>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </dependency>
-          </dependencies>
           <configuration>
-            <compilerId>javac-with-errorprone</compilerId>
             <proc>none</proc>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
@@ -254,10 +240,6 @@
               <arg>-Werror</arg>
               <!-- Joining strings through invokedynamic builds classes at first use: at a start, in a failover. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XepDisableAllWarnings</arg>
-              <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -351,6 +333,47 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Left out by the first scripts/build. A module that is changed later is compiled whole, with it. -->
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!analysis.skip</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <dependencies>
+                <!-- On the processor path Error Prone would be loaded anew for each compilation. -->
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <version>2.15.0</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </dependency>
+              </dependencies>
+              <configuration>
+                <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XepDisableAllWarnings</arg>
+                  <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- Left out by scripts/build: Maven would fetch these plugins even to skip them. -->
       <id>style</id>
