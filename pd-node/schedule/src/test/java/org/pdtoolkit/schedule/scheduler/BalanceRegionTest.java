@@ -82,7 +82,6 @@ class BalanceRegionTest {
         assertEquals(2, crowd.rounds(scheduler(crowd)).get(0).regionId());
     }
 
-    /** The two stores differ by exactly this region, and by a little free space. */
     /** Store 1 has been emptied, or filled, to what store 2 holds; its average does not show it. */
     @ParameterizedTest
     @ValueSource(longs = {600, 1_000})
@@ -119,6 +118,7 @@ class BalanceRegionTest {
         assertEquals(99, Tolerance.regionMib(crowd.cluster));
     }
 
+    /** The two stores differ by exactly this region, and by a little free space. */
     @Test
     void aRegionThatChangesNothingStays() {
         Crowd crowd = crowd("3 3");
