@@ -53,6 +53,7 @@
     <osgi.annotation.version>1.1.2</osgi.annotation.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <re2j.version>1.8</re2j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
     <!-- The long simulations and soaks carry the tag "long"; scripts/test with the flag for long runs clears this. -->
@@ -118,6 +119,11 @@
         <groupId>net.thisptr</groupId>
         <artifactId>jackson-jq</artifactId>
         <version>${jackson-jq.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>
