@@ -149,6 +149,15 @@ public final class ConfigSchema {
                                     + " same on all members.")
                     .into(LIST::add);
 
+    public static final ConfigKey<Boolean> SYNC_STORE_CONFIG =
+            key("sync-store-config", ConfigType.bool(), Group.CLUSTER)
+                    .defaults("true")
+                    .doc(
+                            "Read region sizes and bucket settings from GET /config at a store's"
+                                    + " status address. With false, the leader opens no connection"
+                                    + " to a store for this.")
+                    .into(LIST::add);
+
     // ---- Discovery
 
     public static final ConfigKey<List<String>> DISCOVERY_ENDPOINTS =

@@ -235,6 +235,11 @@ public final class NodeConfig {
         return get(ConfigSchema.ETCD_ONLY);
     }
 
+    /** Whether the leader reads the stores' configuration at their status addresses. */
+    public boolean syncStoreConfig() {
+        return get(ConfigSchema.SYNC_STORE_CONFIG);
+    }
+
     /** Name of the storage backend. */
     public String storage() {
         return get(ConfigSchema.STORAGE);
