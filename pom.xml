@@ -51,6 +51,7 @@
     <log4j.version>2.26.1</log4j.version>
     <netty.version>4.2.21.Final</netty.version>
     <osgi.annotation.version>1.1.2</osgi.annotation.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
@@ -119,6 +120,11 @@
         <groupId>net.thisptr</groupId>
         <artifactId>jackson-jq</artifactId>
         <version>${jackson-jq.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -26,6 +26,11 @@
       <artifactId>storage-api</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Immutable maps that change in logarithmic time. -->
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -1,0 +1,109 @@
+package org.pdtoolkit.schedule.cluster;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Contains failures during one term of the PD leader: unexpected exceptions, and stored records
+ * that cannot be read. Neither may stop the leader, because its successor would get the same input
+ * and stop too.
+ *
+ * <p>Thread: the owner of the cluster.
+ */
+public final class Failures {
+    /** Logs and counts failures. */
+    public interface Listener {
+        /**
+         * Called for an exception that was contained.
+         *
+         * @param source the component that failed; one of a small fixed set of names
+         */
+        void onFailure(String source, Throwable cause);
+
+        /** Called when a record is found to be invalid, and again only if the reason changes. */
+        default void onInvalidRecord(InvalidRecord record) {}
+    }
+
+    /**
+     * A stored record that was skipped, in whole or in part.
+     *
+     * @param path the key below {@code /pd/<cluster id>/}
+     * @param blocksScheduling whether checkers and schedulers could do harm without the record
+     */
+    public record InvalidRecord(String path, String reason, boolean blocksScheduling) {}
+
+    /** Without a listener nothing is contained, so that tests and simulations see every bug. */
+    private Listener listener =
+            (source, cause) -> {
+                if (cause instanceof Error error) {
+                    throw error;
+                }
+                throw (RuntimeException) cause;
+            };
+
+    private final SortedMap<String, InvalidRecord> invalid = new TreeMap<>();
+    private int blocking;
+
+    public void listener(Listener changed) {
+        listener = changed;
+    }
+
+    /**
+     * Runs a task, and reports what it throws to the listener instead of the caller.
+     *
+     * @return false if the task failed
+     */
+    public boolean contain(String source, Runnable task) {
+        try {
+            task.run();
+            return true;
+        } catch (RuntimeException | StackOverflowError e) {
+            listener.onFailure(source, e);
+            return false;
+        }
+    }
+
+    /** Marks a record as invalid until it is overwritten or deleted. Scheduling continues. */
+    public void invalidRecord(String path, String reason) {
+        add(new InvalidRecord(path, reason, false));
+    }
+
+    /** Like {@link #invalidRecord}, and stops checkers and schedulers for as long. */
+    public void blockingRecord(String path, String reason) {
+        add(new InvalidRecord(path, reason, true));
+    }
+
+    private void add(InvalidRecord record) {
+        InvalidRecord before = invalid.get(record.path());
+        if (record.equals(before)
+                || (before != null && before.blocksScheduling() && !record.blocksScheduling())) {
+            return;
+        }
+        corrected(record.path());
+        invalid.put(record.path(), record);
+        blocking += record.blocksScheduling() ? 1 : 0;
+        listener.onInvalidRecord(record);
+    }
+
+    /** Removes the mark from a record that was overwritten or deleted. */
+    public void corrected(String path) {
+        InvalidRecord before = invalid.remove(path);
+        blocking -= before != null && before.blocksScheduling() ? 1 : 0;
+    }
+
+    public boolean isInvalid(String path) {
+        return invalid.containsKey(path);
+    }
+
+    /** Returns the invalid records, ordered by path. */
+    public Collection<InvalidRecord> invalidRecords() {
+        return List.copyOf(invalid.values());
+    }
+
+    /** Returns whether an invalid record keeps checkers and schedulers from running. */
+    public boolean blocksScheduling() {
+        return blocking > 0;
+    }
+}
