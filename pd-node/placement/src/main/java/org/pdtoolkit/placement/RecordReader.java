@@ -25,8 +25,17 @@ public interface RecordReader {
     }
 
     /**
+     * Parses a value that is about to be written, as {@link #read} would. An exception refuses the
+     * whole change.
+     */
+    default void validate(String path, Bytes value) {}
+
+    /**
+     * Applies changed records. A record that cannot be parsed is skipped and reported to {@link
+     * org.pdtoolkit.schedule.cluster.Failures}. If this method throws, scheduling stops until a
+     * later call, which gets the same paths again, succeeds.
+     *
      * @param changed paths among those of this reader; one without a record was deleted
-     * @throws IllegalArgumentException a record cannot be read, which keeps the member from leading
      */
     void read(Set<String> changed, Records records, Scheduling into);
 }

@@ -1,11 +1,10 @@
 package org.pdtoolkit.placement;
 
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import org.pcollections.TreePMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -15,7 +14,7 @@ import org.pdtoolkit.bytes.Bytes;
  * <p>Thread: safe, immutable.
  */
 public final class Records {
-    public static final Records NONE = new Records(new TreeMap<>());
+    public static final Records NONE = new Records(TreePMap.empty());
 
     private static final int PADDED_DIGITS = 20;
 
@@ -28,14 +27,14 @@ public final class Records {
     /** All settings, JSON. */
     public static final String CONFIG = "config";
 
-    private final SortedMap<String, Bytes> values;
+    private final TreePMap<String, Bytes> values;
 
-    private Records(SortedMap<String, Bytes> values) {
+    private Records(TreePMap<String, Bytes> values) {
         this.values = values;
     }
 
     public static Records of(Map<String, Bytes> values) {
-        return new Records(new TreeMap<>(values));
+        return new Records(TreePMap.from(values));
     }
 
     /** Path of a store's record. */
@@ -55,22 +54,23 @@ public final class Records {
     }
 
     public Set<String> paths() {
-        return Collections.unmodifiableSet(values.keySet());
+        return values.keySet();
     }
 
     /** Everything whose path begins with {@code prefix}, in the order of the paths. */
     public SortedMap<String, Bytes> under(String prefix) {
-        return Collections.unmodifiableSortedMap(
-                values.subMap(prefix, prefix + Character.MAX_VALUE));
+        return values.subMap(prefix, prefix + Character.MAX_VALUE);
     }
 
-    /** These records after the writes of a {@link Change}. */
+    /** Returns these records after the writes of a {@link Change}, in O(log n) per write. */
     public Records with(Map<String, Optional<Bytes>> writes) {
-        TreeMap<String, Bytes> changed = new TreeMap<>(values);
-        writes.forEach(
-                (path, value) ->
-                        value.ifPresentOrElse(
-                                present -> changed.put(path, present), () -> changed.remove(path)));
+        TreePMap<String, Bytes> changed = values;
+        for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
+            changed =
+                    write.getValue().isPresent()
+                            ? changed.plus(write.getKey(), write.getValue().get())
+                            : changed.minus(write.getKey());
+        }
         return new Records(changed);
     }
 }

@@ -170,6 +170,7 @@ final class RecordLedger {
     private void follow(Set<String> changed, Records now) {
         records = now;
         publish.accept(now);
+        changed.forEach(scheduling.cluster().failures()::corrected);
         for (RecordReader reader : readers) {
             Set<String> its = new TreeSet<>(changed);
             its.removeIf(path -> reader.paths().stream().noneMatch(own -> matches(own, path)));

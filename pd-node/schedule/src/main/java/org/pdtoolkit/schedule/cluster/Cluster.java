@@ -26,6 +26,7 @@ public final class Cluster {
     private final HotPeers hot;
     private final StoreLimits limits = new StoreLimits(this::settings, this::now);
     private final AffinityGroups affinity = new AffinityGroups(this);
+    private final Failures failures = new Failures();
     private final PeerIds ids;
     private final RandomGenerator chance;
     private Settings settings = Settings.STANDARD;
@@ -139,6 +140,10 @@ public final class Cluster {
 
     public void recovering(boolean running) {
         recovering = running;
+    }
+
+    public Failures failures() {
+        return failures;
     }
 
     public PeerIds ids() {

@@ -44,7 +44,7 @@ public final class ScriptedScheduling implements PdScheduling {
 
     /** Puts a record there as if it had been stored before. */
     public ScriptedScheduling with(String path, Bytes value) {
-        write(new Change.Writes().put(path, value).answer(true));
+        store(new Change.Writes().put(path, value).answer(true));
         return this;
     }
 
@@ -63,6 +63,20 @@ public final class ScriptedScheduling implements PdScheduling {
     }
 
     private <T> T write(Change<T> change) {
+        change.writes().forEach((path, value) -> value.ifPresent(it -> validate(path, it)));
+        return store(change);
+    }
+
+    private void validate(String path, Bytes value) {
+        for (RecordReader reader : readers) {
+            if (reader.paths().stream().anyMatch(path::startsWith)) {
+                reader.validate(path, value);
+            }
+        }
+    }
+
+    private <T> T store(Change<T> change) {
+        change.writes().keySet().forEach(scheduling.cluster().failures()::corrected);
         written += change.writes().isEmpty() ? 0 : 1;
         records = records.with(change.writes());
         for (RecordReader reader : readers) {

@@ -72,11 +72,11 @@ class ArchitectureTest {
             server.work            |
             server.errors          |
             server.systemd         |
-            server.port            | tls
-            server.rest            | errors port
-            server.grpc            | port tls
+            server.port            | tls work
+            server.rest            | errors port work
+            server.grpc            | port tls work
             server.config          | etcd.auth tls
-            server.observe         | config errors
+            server.observe         | config errors work
             server.offline         | config
             server.start.discovery | config observe port tls
             server.start           | config grpc start.discovery tls
@@ -226,19 +226,24 @@ class ArchitectureTest {
                                         SCHEDULE,
                                         "org.pdtoolkit.kv",
                                         "org.pdtoolkit.kv.group",
+                                        "org.pcollections",
                                         "org.pdtoolkit.bytes",
                                         "java..")));
     }
 
     @Test
-    void scheduleKnowsOnlyItselfAndBytes() {
+    void scheduleKnowsOnlyItselfBytesAndCollections() {
         holds(
                 classes()
                         .that()
                         .resideInAPackage(SCHEDULE)
                         .should()
                         .onlyDependOnClassesThat(
-                                resideInAnyPackage(SCHEDULE, "org.pdtoolkit.bytes", "java..")));
+                                resideInAnyPackage(
+                                        SCHEDULE,
+                                        "org.pdtoolkit.bytes",
+                                        "org.pcollections",
+                                        "java..")));
     }
 
     @Test
