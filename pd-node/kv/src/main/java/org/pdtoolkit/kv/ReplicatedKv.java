@@ -28,6 +28,15 @@ public interface ReplicatedKv {
         return this;
     }
 
+    /**
+     * Checks a write that PD is about to make for a client against the storage quota. Elections,
+     * timestamps and id allocation skip this check. A full store still accepts deletions and,
+     * within a reserve, small updates of existing keys.
+     *
+     * @throws KvException NO_SPACE; the write must not be made
+     */
+    default void requireSpace(Op write) {}
+
     /** Answer of a lease call; {@code ttl} in seconds is the effective one. */
     record Lease(long id, long ttl, long revision) {}
 

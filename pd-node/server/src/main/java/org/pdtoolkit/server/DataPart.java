@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.placement.PdScheduling;
@@ -8,8 +9,10 @@ import org.pdtoolkit.server.pd.cluster.Markers;
 import org.pdtoolkit.server.pd.gc.SafePoints;
 import org.pdtoolkit.server.pd.grpc.GcCalls;
 import org.pdtoolkit.server.pd.grpc.GlobalConfigCalls;
+import org.pdtoolkit.server.pd.grpc.GuardedKv;
 import org.pdtoolkit.server.pd.grpc.KeyspaceCalls;
 import org.pdtoolkit.server.pd.grpc.MarkerCalls;
+import org.pdtoolkit.server.pd.grpc.MetaStorageService;
 import org.pdtoolkit.server.pd.grpc.OldGcCalls;
 import org.pdtoolkit.server.pd.grpc.PdCalls;
 import org.pdtoolkit.server.pd.grpc.PdChecks;
@@ -42,15 +45,27 @@ final class DataPart implements Part {
     private final NodeSetup node;
     private final PlacementPart placement;
     private final PdScheduling cluster;
+    private final GuardedKv clientKv;
     private final Keyspaces keyspaces;
     private final SafePoints safePoints;
     private final ResourceGroups resourceGroups;
     private final Markers markers;
 
+    DataPart(NodeSetup node, PlacementPart placement, PdScheduling cluster) {
+        this(
+                node,
+                placement,
+                cluster,
+                new GuardedKv(
+                        node.runtime().kv(),
+                        io.grpc.util.TransmitStatusRuntimeExceptionInterceptor.instance()));
+    }
+
     /**
      * @param cluster where keyspaces are among the records
      */
-    DataPart(NodeSetup node, PlacementPart placement, PdScheduling cluster) {
+    DataPart(NodeSetup node, PlacementPart placement, PdScheduling cluster, GuardedKv clientKv) {
+        this.clientKv = clientKv;
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
@@ -69,7 +84,11 @@ final class DataPart implements Part {
 
     @Override
     public List<BindableService> services() {
-        return List.of(new ResourceManagerService(placement.leadership(), resourceGroups));
+        MetaStorageService meta =
+                new MetaStorageService(placement.leadership(), placement.cluster(), clientKv.kv());
+        return List.of(
+                new ResourceManagerService(placement.leadership(), resourceGroups),
+                () -> ServerInterceptors.intercept(meta, clientKv.authenticator()));
     }
 
     @Override
@@ -77,7 +96,7 @@ final class DataPart implements Part {
         return List.of(
                 new GcCalls(safePoints),
                 new OldGcCalls(safePoints, placement.driver()),
-                new GlobalConfigCalls(node.runtime().kv(), placement.cluster()::clusterId),
+                new GlobalConfigCalls(clientKv, placement.cluster()::clusterId),
                 new KeyspaceCalls(
                         new PdChecks(placement.leadership(), placement.cluster()),
                         keyspaces,

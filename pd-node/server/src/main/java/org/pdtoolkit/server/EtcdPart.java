@@ -28,6 +28,7 @@ import org.pdtoolkit.server.observe.HealthChecks;
 import org.pdtoolkit.server.observe.Histogram;
 import org.pdtoolkit.server.observe.MetricRegistry;
 import org.pdtoolkit.server.observe.NodeMetrics;
+import org.pdtoolkit.server.pd.grpc.GuardedKv;
 import org.pdtoolkit.server.port.PortLimits;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.wire.Version;
@@ -64,6 +65,11 @@ final class EtcdPart implements Part {
     /** Whether this member does its work. */
     HealthChecks checks() {
         return checks;
+    }
+
+    /** Returns the store with etcd's guards, for PD's APIs that expose keys directly. */
+    GuardedKv guardedKv() {
+        return new GuardedKv(etcd.clientKv(), etcd.authenticator());
     }
 
     private static void registerFigures(

@@ -210,6 +210,11 @@ public enum DataErrors implements ErrorRow {
             ErrorForm.header(ErrorType.UNKNOWN, 400),
             "watch channel meet other error %s.",
             "correct the request"),
+    GLOBAL_CONFIG_NAMES(
+            "PD-1766",
+            ErrorForm.grpc(Status.Code.INVALID_ARGUMENT, 400),
+            "too many global config names: %s, expected at most %s",
+            "load the whole path, or split the request"),
 
     // Requests over HTTP.
     BODY_NOT_READ(

@@ -388,7 +388,15 @@ public final class KvService implements EtcdKv {
         }
     }
 
-    /** What this program itself writes is little and must not stop. */
+    @Override
+    public void requireSpace(Op write) {
+        StoreQuota limit = quota.get();
+        if (limit != null) {
+            limit.requireForPd(write);
+        }
+    }
+
+    /** Checks requests of etcd clients. PD calls {@link #requireSpace(Op)} before it writes. */
     private void requireSpace(long cost) {
         StoreQuota limit = quota.get();
         if (client != null && limit != null) {

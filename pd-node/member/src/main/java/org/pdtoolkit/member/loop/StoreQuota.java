@@ -7,9 +7,11 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.auth.AlarmTable;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
+import org.pdtoolkit.kv.txn.OpCost;
 import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.storage.OrderedStore;
 
@@ -33,6 +35,12 @@ public final class StoreQuota {
 
     /** Below this part of the quota the alarm ends: well below, so that it does not flap. */
     private static final int CLEAR_PERCENT = 90;
+
+    /** Percentage of the quota up to which PD may still update existing records. */
+    private static final int RESERVE_PERCENT = 125;
+
+    /** Largest growth of existing records that still counts as an update. */
+    private static final long UPDATE_GROWTH_BYTES_MAX = 1_024;
 
     private final long memberId;
     private final OrderedStore store;
@@ -102,6 +110,33 @@ public final class StoreQuota {
     void require(long cost) {
         if (cost > 0 && isAbove(100, cost)) {
             raise();
+            throw new KvException(KvError.NO_SPACE);
+        }
+    }
+
+    /**
+     * Rejects a write of PD that does not fit. Store states, safe points and settings must remain
+     * changeable while the store is full, so updates of existing keys may use a reserve. The
+     * reserve is bounded because every update adds a revision to the history.
+     *
+     * @throws KvException NO_SPACE
+     */
+    void requireForPd(Op write) {
+        long cost = OpCost.of(write);
+        if (cost == 0) {
+            return;
+        }
+        if (isAbove(100, cost)) {
+            raise();
+        } else if (machine.alarms().stream().noneMatch(set -> set.type() == Alarm.Type.NOSPACE)) {
+            return;
+        }
+        WriteFootprint footprint = new WriteFootprint(write, machine);
+        boolean cleanup = cost <= footprint.deletedBytes();
+        boolean update =
+                cost - footprint.replacedBytes() <= UPDATE_GROWTH_BYTES_MAX
+                        && !isAbove(RESERVE_PERCENT, cost);
+        if (footprint.createsKey() || !(cleanup || update)) {
             throw new KvException(KvError.NO_SPACE);
         }
     }

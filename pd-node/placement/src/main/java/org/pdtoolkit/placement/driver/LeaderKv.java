@@ -28,6 +28,11 @@ final class LeaderKv {
 
     /** The transaction inside one that requires the leader's key to be that of {@code term}. */
     CompletableFuture<OpResult.Txn> write(Term term, Op.Txn txn) {
+        try {
+            kv.requireSpace(txn);
+        } catch (KvException full) {
+            return failed(full);
+        }
         return kv.txn(Op.Txn.when(term.guard(), List.of(txn)))
                 .exceptionallyCompose(LeaderKv::failed)
                 .thenApply(

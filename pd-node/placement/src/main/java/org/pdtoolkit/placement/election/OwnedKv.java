@@ -13,6 +13,8 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.placement.Owner;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
 
 /**
  * The replicated store as seen from the owner thread: every answer arrives there.
@@ -62,6 +64,19 @@ public final class OwnedKv {
             List<Op> failure,
             BiConsumer<OpResult.Txn, KvException> then) {
         txn(new Op.Txn(compares, success, failure), then);
+    }
+
+    /**
+     * Checks writes made for a client against the quota; see {@link ReplicatedKv#requireSpace}.
+     *
+     * @throws PlacementException STORE: the store is full
+     */
+    public void requireSpace(List<Op> writes) {
+        try {
+            kv.requireSpace(Op.Txn.when(List.of(), writes));
+        } catch (KvException full) {
+            throw new PlacementException(PlacementError.STORE, full.getMessage(), full);
+        }
     }
 
     public void leaseGrant(long seconds, BiConsumer<ReplicatedKv.Lease, KvException> then) {

@@ -59,6 +59,11 @@ public final class MeasuredKv implements ReplicatedKv {
     }
 
     @Override
+    public void requireSpace(Op write) {
+        kv.requireSpace(write);
+    }
+
+    @Override
     public CompletableFuture<OpResult.Range> range(Op.Range range) {
         return kv.range(range);
     }

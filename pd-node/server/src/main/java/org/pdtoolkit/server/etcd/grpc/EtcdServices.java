@@ -1,6 +1,7 @@
 package org.pdtoolkit.server.etcd.grpc;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ public final class EtcdServices implements AutoCloseable {
     private final LeaderRule leader;
     private final MemberChannels channels;
     private final PasswordHasher passwords;
+    private final EtcdKv store;
+    private final AccessRule access;
     private final List<BindableService> services;
 
     /**
@@ -37,7 +40,7 @@ public final class EtcdServices implements AutoCloseable {
     public EtcdServices(
             EtcdBackend backend, ScheduledExecutorService timer, Optional<TlsFiles> tls) {
         Headers headers = new Headers(backend.clusterId(), backend.consensus());
-        EtcdKv store = new CallersKv(backend.kv());
+        store = new CallersKv(backend.kv());
         reads = new ReadPool(store);
         maintenance = new BackgroundPool("maintenance", MAINTENANCE_THREADS, MAINTENANCE_QUEUE_MAX);
         leader = new LeaderRule(backend.consensus(), backend.electionTimeout(), timer);
@@ -49,7 +52,7 @@ public final class EtcdServices implements AutoCloseable {
         ClientVersionRule version = new ClientVersionRule();
         EtcdAccess who = backend.access();
         passwords = who.passwords();
-        AccessRule access = new AccessRule(who.auth(), who.tokens(), who.certificateNames());
+        access = new AccessRule(who.auth(), who.tokens(), who.certificateNames());
         MessageRule messages = new MessageRule(backend.messageBytesMax());
         KvGrpcService kv = new KvGrpcService(store, reads, headers, backend.requestBytesMax());
         ClusterGrpcService cluster = new ClusterGrpcService(backend.members(), headers);
@@ -86,6 +89,19 @@ public final class EtcdServices implements AutoCloseable {
 
     public List<BindableService> services() {
         return services;
+    }
+
+    /**
+     * Returns the store as seen by the caller of the current RPC, with etcd's permission and quota
+     * checks. An RPC that has not passed {@link #authenticator} counts as anonymous.
+     */
+    public EtcdKv clientKv() {
+        return store;
+    }
+
+    /** Returns the interceptor that identifies a caller by token or client certificate. */
+    public ServerInterceptor authenticator() {
+        return access;
     }
 
     /** Stops the threads of its own and closes the connections to other members. */

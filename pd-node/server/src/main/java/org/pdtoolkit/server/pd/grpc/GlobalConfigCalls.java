@@ -8,8 +8,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -17,6 +20,7 @@ import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
@@ -40,8 +44,8 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigRequest;
 import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
 
 /**
- * Settings that TiDB, TiKV and TiFlash share. Every member answers, and nothing is checked but
- * where the settings may stand.
+ * Settings that TiDB, TiKV and TiFlash share. Every member serves them, subject to etcd's
+ * authentication and quota.
  *
  * <p>Source: {@code StoreGlobalConfig} and its neighbours in PD's {@code server/grpc_service.go}.
  *
@@ -53,21 +57,26 @@ public final class GlobalConfigCalls implements PdCalls {
     /** May be read here too, as a whole. */
     private static final String CONTROLLER = "resource_group/controller";
 
+    private static final int NAMES_MAX = 4_096;
+    private static final long NAMED_BYTES_MAX = 16 << 20;
+
+    private final GuardedKv guard;
     private final ReplicatedKv kv;
     private final LongSupplier clusterId;
 
-    public GlobalConfigCalls(ReplicatedKv kv, LongSupplier clusterId) {
-        this.kv = kv;
+    public GlobalConfigCalls(GuardedKv guard, LongSupplier clusterId) {
+        this.guard = guard;
+        this.kv = guard.kv();
         this.clusterId = clusterId;
     }
 
     @Override
     public void addTo(PdCallTable table) {
-        table.stream(PDGrpc.getStoreGlobalConfigMethod(), unary(this::store)).stream(
-                PDGrpc.getLoadGlobalConfigMethod(), unary(this::load))
-                .stream(
-                        PDGrpc.getWatchGlobalConfigMethod(),
-                        ServerCalls.asyncServerStreamingCall(this::watch));
+        table.stream(PDGrpc.getStoreGlobalConfigMethod(), guard.authenticated(unary(this::store)));
+        table.stream(PDGrpc.getLoadGlobalConfigMethod(), guard.authenticated(unary(this::load)));
+        table.stream(
+                PDGrpc.getWatchGlobalConfigMethod(),
+                guard.authenticated(ServerCalls.asyncServerStreamingCall(this::watch)));
     }
 
     /** A call without the checks of {@link Access}: it works before there is a cluster id. */
@@ -87,7 +96,7 @@ public final class GlobalConfigCalls implements PdCalls {
     }
 
     private static String text(Throwable failure) {
-        return failure instanceof KvException refused
+        return KvException.unwrapped(failure) instanceof KvException refused
                 ? ErrorRows.of(refused.error()).text()
                 : String.valueOf(failure.getMessage());
     }
@@ -144,20 +153,34 @@ public final class GlobalConfigCalls implements PdCalls {
     }
 
     private CompletionStage<LoadGlobalConfigResponse> named(String path, List<String> names) {
-        List<CompletableFuture<GlobalConfigItem>> items = new ArrayList<>();
-        for (String name : names) {
-            items.add(
+        if (names.size() > NAMES_MAX) {
+            throw DataErrors.GLOBAL_CONFIG_NAMES
+                    .status(names.size(), NAMES_MAX)
+                    .asRuntimeException();
+        }
+        Map<String, CompletableFuture<GlobalConfigItem>> items = new HashMap<>();
+        for (String name : Set.copyOf(names)) {
+            items.put(
+                    name,
                     kv.range(Op.Range.of(key(path, name)))
                             .handle((found, failure) -> item(name, found, failure)));
         }
-        return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(items.values().toArray(CompletableFuture[]::new))
                 .thenApply(
-                        done -> {
-                            LoadGlobalConfigResponse.Builder response =
-                                    LoadGlobalConfigResponse.newBuilder();
-                            items.forEach(item -> response.addItems(item.join()));
-                            return response.build();
-                        });
+                        done ->
+                                response(
+                                        names.stream()
+                                                .map(items::get)
+                                                .map(CompletableFuture::join)
+                                                .toList()));
+    }
+
+    /** A name may be repeated, so the quota does not bound the size of this response. */
+    private static LoadGlobalConfigResponse response(List<GlobalConfigItem> items) {
+        if (items.stream().mapToLong(item -> item.getPayload().size()).sum() > NAMED_BYTES_MAX) {
+            throw ErrorRows.of(KvError.ANSWER_TOO_LARGE).status().asRuntimeException();
+        }
+        return LoadGlobalConfigResponse.newBuilder().addAllItems(items).build();
     }
 
     private static GlobalConfigItem item(String name, OpResult.Range found, Throwable failure) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
@@ -60,11 +61,27 @@ final class KeyWatch<T> implements WatchListener {
                 request.whenComplete(
                         (known, failure) -> {
                             if (failure == null) {
-                                listener.begin(kv.watch(known, listener));
+                                listener.begin(kv, known);
                             } else {
-                                client.onError(UnaryCall.internal(failure).asRuntimeException());
+                                listener.fail(failure);
                             }
                         });
+    }
+
+    private void begin(ReplicatedKv kv, WatchRequest request) {
+        try {
+            begin(kv.watch(request, this));
+        } catch (KvException denied) {
+            fail(denied);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        Status status =
+                KvException.unwrapped(failure) instanceof KvException refused
+                        ? ErrorRows.of(refused.error()).status()
+                        : UnaryCall.internal(failure);
+        client.onError(status.asRuntimeException());
     }
 
     private synchronized void begin(ReplicatedKv.Watch opened) {

@@ -40,7 +40,8 @@ import org.pdtoolkit.wire.meta_storagepb.WatchResponse;
  * {@code meta_storagepb.MetaStorage}: reads and writes of the store by way of the PD leader.
  *
  * <p>Get must answer from the first day: every Go client asks for the routers of the cluster when
- * it starts and waits seconds over UNIMPLEMENTED. The only check is whether this node serves.
+ * it starts and waits seconds over UNIMPLEMENTED. The store must be a {@link GuardedKv}, because
+ * clients choose the keys.
  *
  * <p>Thread: network loops; answers come from whichever thread completes the call.
  */

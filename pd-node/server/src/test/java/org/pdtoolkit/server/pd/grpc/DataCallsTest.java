@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.server.pd.grpc.CallsPort.next;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -45,10 +49,21 @@ class DataCallsTest {
                     List.of(
                             new GcCalls(safePoints),
                             new OldGcCalls(safePoints, placement),
-                            new GlobalConfigCalls(kv, placement::clusterId),
+                            new GlobalConfigCalls(
+                                    new GuardedKv(kv, new NoAuthentication()),
+                                    placement::clusterId),
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
                     new MetaStorageService(placement, placement, kv));
+
+    /** {@code ApiGuardsTest} covers authentication, on a real node. */
+    private static final class NoAuthentication implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+            return next.startCall(call, metadata);
+        }
+    }
 
     @AfterEach
     void close() {
