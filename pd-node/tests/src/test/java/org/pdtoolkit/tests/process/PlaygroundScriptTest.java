@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,16 +14,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.port.ClientPort;
-import org.pdtoolkit.server.port.HttpReply;
-import org.pdtoolkit.server.support.Ports;
 
-/** How {@code scripts/playground} treats simulated stores, with processes that only look so. */
+/** How {@code scripts/playground} manages stores, with shell scripts in their place. */
 class PlaygroundScriptTest {
     private static final Path SCRIPT = Path.of("..", "..", "scripts", "playground");
 
@@ -29,7 +27,8 @@ class PlaygroundScriptTest {
 
     private final List<Process> pretended = new ArrayList<>();
     private Path stopped;
-    private ClientPort port;
+    private final List<HttpServer> servers = new ArrayList<>();
+    private int basePort;
 
     @BeforeEach
     void pretend() throws IOException {
@@ -56,16 +55,19 @@ class PlaygroundScriptTest {
 
     @AfterEach
     void end() throws IOException {
-        Path pid = directory.resolve("stores/pid");
-        if (Files.exists(pid)) {
-            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
-                    .filter(process -> command(process.pid()).contains("" + directory))
-                    .ifPresent(ProcessHandle::destroyForcibly);
+        for (String name : List.of("stores", "tikv1")) {
+            if (Files.exists(directory.resolve(name + "/pid"))) {
+                ProcessHandle.of(pid(name))
+                        .filter(process -> command(process.pid()).contains("" + directory))
+                        .ifPresent(ProcessHandle::destroyForcibly);
+            }
         }
         pretended.forEach(Process::destroyForcibly);
-        if (port != null) {
-            port.close();
-        }
+        servers.forEach(server -> server.stop(0));
+    }
+
+    private long pid(String name) throws IOException {
+        return Long.parseLong(Files.readString(directory.resolve(name + "/pid")).strip());
     }
 
     private static String command(long pid) {
@@ -149,19 +151,34 @@ class PlaygroundScriptTest {
             Files.createDirectories(file.getParent());
             Files.createFile(file);
         }
-        Path script = directory.resolve("jdk/bin/java");
-        Files.createDirectories(script.getParent());
-        Files.writeString(script, "#!/usr/bin/env bash\n" + String.join("\n", java) + "\n");
-        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-        port =
-                Ports.open(
-                        List.of(),
-                        request -> CompletableFuture.completedStage(HttpReply.empty(200)));
+        script("jdk/bin/java", java);
+        basePort = Ports.free(4);
+        serve(basePort);
         Files.writeString(
                 directory.resolve("settings"),
-                "nodes=1\nstorage=file\nbase_port="
-                        + port.addresses().get(0).getPort()
-                        + "\nstores=4\ndc=\n");
+                "nodes=1\nstorage=file\nbase_port=" + basePort + "\nstores=4\ndc=\n");
+    }
+
+    private String script(String name, String... lines) throws IOException {
+        Path script = directory.resolve(name);
+        Files.createDirectories(script.getParent());
+        Files.writeString(script, "#!/usr/bin/env bash\n" + String.join("\n", lines) + "\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        return script.toString();
+    }
+
+    /** Responds with 200 to every request at that port. */
+    private HttpServer serve(int port) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
+        server.start();
+        servers.add(server);
+        return server;
     }
 
     @Test
@@ -198,5 +215,94 @@ class PlaygroundScriptTest {
 
         assertEquals(130, said.exit(), said.text());
         assertTrue(said.text().contains("playground: stopped stores pd1"), said.text());
+    }
+
+    private static void assertSaid(int exit, String expected, Said said) {
+        assertEquals(exit, said.exit(), said.text());
+        assertTrue(said.text().contains(expected), said.text());
+    }
+
+    @Test
+    void invalidTikvOptionsAreRejectedBeforeAnythingStarts() throws Exception {
+        String tikv = script("tikv-server", "exit 0");
+        String settings = Files.readString(directory.resolve("settings"));
+
+        assertSaid(2, "no such file", playground("--tikv", tikv + "-missing"));
+        assertSaid(2, "no such file", playground("--tikv=no-such-tikv-server"));
+        assertSaid(2, "is a directory", playground("--tikv", "" + directory));
+        assertSaid(2, "not executable", playground("--tikv", directory + "/settings"));
+        assertSaid(2, "takes 1 to 9, got '0'", playground("--tikv", tikv, "--stores=0"));
+        assertSaid(2, "takes 1 to 9, got '10'", playground("--tikv", tikv, "--stores=10"));
+        assertSaid(2, "--regions is for simulated", playground("--tikv", tikv, "--regions=5"));
+        Files.createFile(directory.resolve("stores/log"));
+        assertSaid(2, "has simulated stores", playground("--tikv", tikv));
+        assertEquals(settings, Files.readString(directory.resolve("settings")));
+    }
+
+    @Test
+    void aTikvThatExitsIsReportedWithItsLog() throws Exception {
+        serveWithout("exit 1");
+        String tikv = script("tikv-server", "echo store is tombstone", "exit 1");
+        Said start = playground("--detach", "--tikv", tikv, "--stores=1");
+
+        assertSaid(1, "store is tombstone\nplayground: tikv1 (" + tikv + ") has exited", start);
+        assertSaid(1, "delete " + directory.resolve("tikv1/data"), start);
+    }
+
+    @Test
+    void aTikvPortInUseIsReported() throws Exception {
+        serveWithout("exit 1");
+        serve(basePort + 2);
+        Said start = playground("--detach", "--tikv", script("tikv-server"), "--stores=1");
+
+        assertSaid(1, "port " + (basePort + 2) + " of tikv1 is in use", start);
+    }
+
+    @Test
+    void aTikvIsStartedKilledRestartedAndStopped() throws Exception {
+        serveWithout("exit 1");
+        String tikv = script("my tikv/server", "echo \"$@\"", "while :; do sleep 0.2; done");
+        Process starting = begin("--detach", "--tikv", tikv, "--stores=1");
+        HttpServer status = serveStatusAtStart(1);
+        assertSaid(0, "tikv1  127.0.0.1:" + (basePort + 2), end(starting));
+        assertEquals(
+                "--data-dir %1$s/tikv1/data --config %1$s/tikv.toml --pd-endpoints http://%2$s:%3$d"
+                                .formatted(directory, "127.0.0.1", basePort)
+                        + " --addr 127.0.0.1:%d --status-addr 127.0.0.1:%d"
+                                .formatted(basePort + 2, basePort + 3),
+                tikvLog().get(0));
+        assertSaid(0, "tikv1 runs already", playground("--start-store=1"));
+
+        long first = pid("tikv1");
+        assertSaid(0, "killed tikv1", playground("--stop-store=1"));
+        assertEquals("", command(first));
+        status.stop(0);
+        assertSaid(0, (basePort + 3) + "  not running", playground("--status"));
+        assertSaid(0, "tikv1 is stopped already", playground("--stop-store=1"));
+
+        Files.writeString(directory.resolve("tikv.toml"), "# edited\n");
+        starting = begin("--start-store=1");
+        serveStatusAtStart(2);
+        assertSaid(0, "started tikv1", end(starting));
+        assertEquals("# edited\n", Files.readString(directory.resolve("tikv.toml")));
+
+        long second = pid("tikv1");
+        assertSaid(0, "stopped tikv1 pd1", playground("--stop"));
+        assertEquals("", command(second));
+        assertSaid(1, "no member runs", playground("--start-store=1"));
+    }
+
+    /** Opens the status port of tikv1 when it has been started that many times. */
+    private HttpServer serveStatusAtStart(int starts) throws IOException {
+        LocalCluster.await("tikv1", Duration.ofSeconds(60), () -> tikvLog().size() >= starts);
+        return serve(basePort + 3);
+    }
+
+    private List<String> tikvLog() {
+        try {
+            return Files.readAllLines(directory.resolve("tikv1/log"));
+        } catch (IOException notYet) {
+            return List.of();
+        }
     }
 }

@@ -1,0 +1,120 @@
+# The part of scripts/playground that runs the user's tikv-server; sourced, never run.
+# shellcheck shell=bash disable=SC2034,SC2154
+
+tikv_stores_max=9
+
+tikv_port() { printf '%s' $(($(client_port "$1") + 2)); }
+tikv_status_port() { printf '%s' $(($(client_port "$1") + 3)); }
+
+# Applies the defaults for --tikv and rejects conflicting options: settle_tikv PATH_IN_SETTINGS.
+settle_tikv() {
+    if [[ -z $1 && -e $dir/stores/log ]]; then
+        fail 2 "playground: $dir has simulated stores, which TiKV cannot join." \
+            "Choose another --dir, or stop the playground and remove the folder."
+    fi
+    [[ -z $regions ]] || usage_error "--regions is for simulated stores; TiKV starts with one region"
+    stores=${stores:-3}
+    ((stores >= 1 && stores <= tikv_stores_max)) ||
+        usage_error "with --tikv, --stores takes 1 to $tikv_stores_max, got '$stores'"
+}
+
+# Makes tikv an absolute path, or exits. A name without a slash is also searched for in PATH.
+check_tikv() {
+    local next="Pass the tikv-server binary, for example --tikv ~/tikv/target/release/tikv-server."
+    [[ $tikv == */* || -e $tikv ]] || tikv=$(type -P "$tikv" || printf '%s' "$tikv")
+    [[ -e $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': no such file." "$next"
+    [[ ! -d $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': it is a directory." "$next"
+    [[ -x $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': the file is not executable." "$next"
+    [[ $tikv == /* ]] || tikv="$PWD/${tikv#./}"
+}
+
+# Sets idle_tikv to the numbers of the stores that are not running.
+find_idle_tikv() {
+    local i
+    idle_tikv=()
+    for ((i = 1; i <= stores; i++)); do
+        find_pid "tikv$i"
+        [[ -n $pid ]] || idle_tikv+=("$i")
+    done
+}
+
+start_tikv() {
+    local i=$1
+    [[ -e $dir/tikv.toml ]] || cp "$root/scripts/playground-tikv.toml" "$dir/tikv.toml"
+    # gRPC would send even loopback connections to http_proxy.
+    no_grpc_proxy=127.0.0.1 start_process "tikv$i" "$tikv" --data-dir "$dir/tikv$i/data" \
+        --config "$dir/tikv.toml" --pd-endpoints "$(client_urls)" \
+        --addr "127.0.0.1:$(tikv_port "$i")" --status-addr "127.0.0.1:$(tikv_status_port "$i")"
+}
+
+explain_tikv_exit() {
+    local name=$1 last
+    last=$(tail -n 20 "$dir/$name/log")
+    [[ -z $last ]] || printf '%s\n' "$last" >&2
+    say "$name ($tikv) has exited; the end of its log is above, the full log is $dir/$name/log"
+    if [[ $last == *[Tt]ombstone* ]]; then
+        say "PD has removed this store; delete $dir/$name/data to start it as a new, empty store"
+    fi
+}
+
+# Waits for the stores with these numbers. TiKV opens its status port after registering with PD.
+wait_tikv() {
+    local begun=$SECONDS next=$((SECONDS + progress_seconds)) i starting
+    while ((SECONDS - begun < ready_seconds)); do
+        heed_break
+        starting=''
+        for i in "$@"; do
+            find_pid "tikv$i"
+            if [[ -z $pid ]]; then
+                explain_tikv_exit "tikv$i"
+                return 1
+            fi
+            http_status "$(tikv_status_port "$i")" /status
+            [[ $status == 200 ]] || starting+=" tikv$i"
+        done
+        [[ -n $starting ]] || return 0
+        if ((SECONDS >= next)); then
+            next=$((SECONDS + progress_seconds))
+            say "$((SECONDS - begun)) s: TiKV is still starting:$starting"
+        fi
+        sleep 0.2
+    done
+    say "not ready within $ready_seconds s, still running:$starting"
+    return 1
+}
+
+print_tikv_status() {
+    local i state
+    for ((i = 1; i <= stores; i++)); do
+        find_pid "tikv$i"
+        state=${pid:+pid $pid}
+        printf 'tikv%s  127.0.0.1:%s  status http://127.0.0.1:%s  %s\n' \
+            "$i" "$(tikv_port "$i")" "$(tikv_status_port "$i")" "${state:-not running}"
+    done
+}
+
+# Kills or starts one store: steer_tikv stop|start HOW_TO_WATCH.
+steer_tikv() {
+    local wanted=$1 watch=$2 name="tikv$store"
+    local shown="$name (127.0.0.1:$(tikv_port "$store"))"
+    [[ $wanted == stop ]] || lock_folder
+    find_pid "$name"
+    if [[ $wanted == stop && -z $pid ]]; then
+        say "$name is stopped already; --start-store $store brings it back"
+    elif [[ $wanted == start && -n $pid ]]; then
+        say "$name runs already; --stop-store $store stops it"
+    elif [[ $wanted == stop ]]; then
+        kill -KILL "$pid"
+        wait_gone "$pid" "$stop_seconds" || fail 1 "playground: $name (pid $pid) still runs after kill -9"
+        rm -f "$dir/$name/pid"
+        say "killed $shown; $watch how the others take its leaders over"
+    else
+        print_status >/dev/null ||
+            fail 1 "playground: no member runs in $dir; start the playground with --detach first"
+        check_tikv
+        check_ports "$name"
+        start_tikv "$store"
+        wait_tikv "$store" || exit 1
+        say "started $shown; $watch how it gets leaders again"
+    fi
+}
