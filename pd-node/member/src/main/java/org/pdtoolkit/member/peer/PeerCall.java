@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLParameters;
@@ -79,11 +80,28 @@ final class PeerCall implements AutoCloseable {
     }
 
     Welcome greet(Hello hello) throws IOException {
+        if (socket instanceof SSLSocket secure) {
+            handshake(secure);
+        }
         out.write(PeerFrame.PREFACE);
         send(PeerFrame.Type.HELLO, hello::encode);
         flush();
         ByteBuf payload = receive(PeerFrame.Type.WELCOME);
         return new Welcome((first(payload) & 1) != 0);
+    }
+
+    /**
+     * Runs the TLS handshake, and drops the connection if it times out. Left to the first write or
+     * to {@link #close}, the JDK would send an unencrypted alert, which a TLS 1.3 peer that has
+     * responded meanwhile reports as a corrupt record.
+     */
+    private void handshake(SSLSocket secure) throws IOException {
+        try {
+            secure.startHandshake();
+        } catch (SocketTimeoutException e) {
+            abort();
+            throw e;
+        }
     }
 
     void send(PeerFrame.Type type, Consumer<ByteBuf> body) throws IOException {

@@ -343,7 +343,10 @@ public final class PeerTransport implements PeerNetwork {
 
     @Override
     public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
-        try (PeerCall call = PeerCall.connect(url, sockets(), timeoutMillis)) {
+        // The first TLS handshake of a JVM loads and interprets all of its cryptography.
+        int millis =
+                tls == null ? timeoutMillis : Math.max(timeoutMillis, patience.handshakeMillis());
+        try (PeerCall call = PeerCall.connect(url, sockets(), millis)) {
             return call.greet(hello(PeerFrame.Stream.PROBE, peer)).published();
         }
     }

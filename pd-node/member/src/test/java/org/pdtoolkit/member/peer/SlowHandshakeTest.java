@@ -1,0 +1,79 @@
+package org.pdtoolkit.member.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.pdtoolkit.member.peer.PeerTransport.Patience;
+import org.pdtoolkit.member.peer.PeerTransport.PeerTls;
+
+/** Probes a peer that listens but is too busy to complete a TLS handshake, as a cold JVM is. */
+@Timeout(value = 60, unit = TimeUnit.SECONDS)
+class SlowHandshakeTest {
+    private static final int HANDSHAKE_RECORD = 22;
+    private static final Patience PATIENCE = new Patience(800, 10_000, 10_000);
+
+    private final TestPeer handler = new TestPeer(1, PATIENCE, 1L, 2L);
+    private ServerSocket peer;
+    private PeerTransport transport;
+
+    @BeforeEach
+    void open() throws Exception {
+        peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        PeerTls tls = new PeerTls(null, null, SSLContext.getDefault().getSocketFactory());
+        PeerIdentity self = new PeerIdentity(TestPeer.CLUSTER, 1);
+        transport = new PeerTransport(self, handler, tls, PATIENCE, InetAddress::getByName);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        transport.close();
+        handler.close();
+        peer.close();
+    }
+
+    private void probe() {
+        URI url = URI.create("https://127.0.0.1:" + peer.getLocalPort());
+        assertThrows(SocketTimeoutException.class, () -> transport.probePublished(url, 2, 50));
+    }
+
+    @Test
+    void aProbeWaitsAsLongAsAHandshakeMayTake() {
+        long start = System.nanoTime();
+        probe();
+
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+        assertTrue(waited >= PATIENCE.handshakeMillis(), waited + " ms");
+    }
+
+    /** A TLS 1.3 server expects ciphertext after the ClientHello and cannot decrypt an alert. */
+    @Test
+    void aProbeThatTimesOutSendsNoPlaintextAlert() throws Exception {
+        probe();
+
+        List<Integer> recordTypes = new ArrayList<>();
+        try (Socket accepted = peer.accept()) {
+            ByteBuffer sent = ByteBuffer.wrap(accepted.getInputStream().readAllBytes());
+            while (sent.hasRemaining()) {
+                recordTypes.add((int) sent.get());
+                sent.getShort(); // version
+                sent.get(new byte[sent.getShort()]);
+            }
+        }
+        assertEquals(List.of(HANDSHAKE_RECORD), recordTypes);
+    }
+}
