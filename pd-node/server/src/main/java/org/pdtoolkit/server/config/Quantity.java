@@ -99,7 +99,7 @@ public final class Quantity {
         return text.toString();
     }
 
-    static long parseBytes(String text) throws ConfigValueException {
+    public static long parseBytes(String text) throws ConfigValueException {
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
             throw new ConfigValueException(
