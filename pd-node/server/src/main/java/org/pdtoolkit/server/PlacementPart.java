@@ -1,7 +1,6 @@
 package org.pdtoolkit.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.BindableService;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -32,7 +31,6 @@ import org.pdtoolkit.server.pd.grpc.BootstrapCalls;
 import org.pdtoolkit.server.pd.grpc.IdCalls;
 import org.pdtoolkit.server.pd.grpc.LeaderChange;
 import org.pdtoolkit.server.pd.grpc.MemberCalls;
-import org.pdtoolkit.server.pd.grpc.MetaStorageService;
 import org.pdtoolkit.server.pd.grpc.PdCalls;
 import org.pdtoolkit.server.pd.grpc.TsoCalls;
 import org.pdtoolkit.server.pd.grpc.TsoCounters;
@@ -159,11 +157,6 @@ final class PlacementPart implements Part {
     /** Asks other members over HTTP. */
     MemberClient memberClient() {
         return memberClient;
-    }
-
-    @Override
-    public List<BindableService> services() {
-        return List.of(new MetaStorageService(driver, driver, node.runtime().kv()));
     }
 
     @Override

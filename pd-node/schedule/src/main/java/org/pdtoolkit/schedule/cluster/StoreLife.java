@@ -53,6 +53,7 @@ public final class StoreLife {
     private final Cluster cluster;
     private final StoreShare share;
     private final Map<Long, Track> tracks = new HashMap<>();
+    private final Map<Long, DrainCheck.Result> held = new HashMap<>();
     private long lastMillis;
 
     public StoreLife(Cluster cluster) {
@@ -80,6 +81,8 @@ public final class StoreLife {
         lastMillis = cluster.now();
         List<Due> due = new ArrayList<>();
         tracks.keySet().removeIf(id -> cluster.stores().get(id) == null);
+        DrainCheck drain = new DrainCheck(cluster);
+        held.clear();
         for (Store store : cluster.stores().all()) {
             double sizeMib = cluster.regions().on(store.id()).sizeMib();
             switch (store.info().state()) {
@@ -94,20 +97,33 @@ public final class StoreLife {
                 case REMOVING -> {
                     Track track = track(store, Action.REMOVING, sizeMib);
                     track.add(Math.max(0, track.targetMib() - sizeMib), patrolMillis);
-                    if (prepared && cluster.regions().on(store.id()).count() == 0) {
+                    DrainCheck.Result result = drain.check(store);
+                    if (result != DrainCheck.Result.DRAINED) {
+                        held.put(store.id(), result);
+                    } else if (prepared) {
                         due.add(new Due(store.id(), Step.BURY));
                     }
                 }
                 case REMOVED -> {
                     tracks.remove(store.id());
-                    boolean heard = store.lastHeartbeat() != Store.NEVER;
-                    if (heard && store.silentMillis(cluster.now()) > FORGET_MILLIS) {
+                    if (expired(store) && drain.check(store) == DrainCheck.Result.DRAINED) {
                         due.add(new Due(store.id(), Step.FORGET));
                     }
                 }
             }
         }
         return due;
+    }
+
+    /** Returns why each Offline store did not become Tombstone at the last {@link #tick}, by id. */
+    public Map<Long, DrainCheck.Result> held() {
+        return Map.copyOf(held);
+    }
+
+    /** Counts across terms, or a tombstone would only expire under a leader of 30 days. */
+    private boolean expired(Store store) {
+        return store.lastHeartbeat() != Store.NEVER
+                && cluster.now() - store.lastHeartbeat() > FORGET_MILLIS;
     }
 
     private boolean waitedEnough(Store store) {

@@ -10,7 +10,7 @@ public final class RecoveryRefused extends RuntimeException {
         NOT_RUNNING,
         NO_STORE,
         STORE_UNKNOWN,
-        /** It may still have what is to be given up. */
+        /** The store sends heartbeats, or this leader is too new to know that it does not. */
         STORE_CONNECTED
     }
 

@@ -105,7 +105,7 @@ public final class UnsafeRecovery {
             if (store == null) {
                 throw new RecoveryRefused(Problem.STORE_UNKNOWN, id);
             }
-            if (store.up() && !store.disconnected(cluster.now())) {
+            if (!store.removed() && !store.silent(cluster.now())) {
                 throw new RecoveryRefused(Problem.STORE_CONNECTED, id);
             }
         }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.replication;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,16 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
             int lost = (int) down.stream().filter(rule::allows).count();
             return Math.min(Math.max(rule.count() - lost, 0), mayHold);
         }
+    }
+
+    /**
+     * Returns whether every store of the two zones is known to be up or down. Early in a term a
+     * store without a heartbeat is neither, and either guess could change the state wrongly.
+     */
+    public static boolean known(Collection<Store> stores, DrPlaces places, long now) {
+        return Stream.of(places.primary(), places.dr())
+                .flatMap(zone -> place(stores, places, zone, now).up().stream())
+                .allMatch(store -> store.heardInTerm() || !store.inherited());
     }
 
     /**

@@ -24,6 +24,11 @@ public final class Store {
     private StoreInfo info;
     private StoreStats stats = StoreStats.NONE;
     private long lastHeartbeat = NEVER;
+
+    /** When this leader took the store over; {@link #NEVER} if it registered in this term. */
+    private long inheritedAt = NEVER;
+
+    private boolean heardInTerm;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
     private double leaderWeight = 1;
     private double regionWeight = 1;
@@ -61,12 +66,17 @@ public final class Store {
     public void heartbeat(StoreStats reported, long now) {
         stats = reported;
         lastHeartbeat = now;
+        heardInTerm = true;
         availableBytes.add(reported.availableBytes());
     }
 
+    /** Returns whether this leader has received a heartbeat, which {@link #stats()} then holds. */
+    public boolean heardInTerm() {
+        return heardInTerm;
+    }
+
     /**
-     * Takes over when another leader heard from the store. Without it, a store that has just gone
-     * silent would count as down as soon as there is a new leader.
+     * Sets the last heartbeat from the store's record, which can be minutes behind.
      *
      * @param at monotonic milliseconds; may be before this process began
      */
@@ -74,14 +84,36 @@ public final class Store {
         lastHeartbeat = Math.max(lastHeartbeat, at);
     }
 
+    /** Marks the store as known from an earlier term: its silence counts from {@code termStart}. */
+    public void inherit(long termStart) {
+        inheritedAt = termStart;
+    }
+
+    /** Marks the store as first registered in this term: no other leader can have heard it. */
+    public void markNew() {
+        inheritedAt = NEVER;
+    }
+
+    /** Returns whether an earlier leader may have received heartbeats from the store. */
+    public boolean inherited() {
+        return inheritedAt != NEVER;
+    }
+
     /** Free space without its sudden changes, such as those of a compaction. */
     public double smoothAvailableBytes() {
         return Math.max(0, availableBytes.get());
     }
 
-    /** How long the store has been silent; the largest number when it never said anything. */
+    /**
+     * Returns how long the store is known to have been silent, which is at most the age of this
+     * term for an inherited store. {@link Long#MAX_VALUE} for a new store without a heartbeat.
+     */
     public long silentMillis(long now) {
-        return lastHeartbeat == NEVER ? Long.MAX_VALUE : now - lastHeartbeat;
+        return millisSince(Math.max(lastHeartbeat, inheritedAt), now);
+    }
+
+    private static long millisSince(long time, long now) {
+        return time == NEVER ? Long.MAX_VALUE : now - time;
     }
 
     /** Preparing or serving: peers may stay here. */
@@ -97,7 +129,16 @@ public final class Store {
         return info.state() == NodeState.REMOVED;
     }
 
+    /**
+     * Returns whether no recent heartbeat is known, so that nothing should rely on the store. At
+     * the start of a term this can be true of a healthy store; use {@link #silent} to give one up.
+     */
     public boolean disconnected(long now) {
+        return millisSince(lastHeartbeat, now) > DISCONNECTED_MILLIS;
+    }
+
+    /** Returns whether this leader has waited {@link #DISCONNECTED_MILLIS} for a heartbeat. */
+    public boolean silent(long now) {
         return silentMillis(now) > DISCONNECTED_MILLIS;
     }
 

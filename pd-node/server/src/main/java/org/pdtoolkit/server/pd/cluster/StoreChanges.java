@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.cluster.DrainCheck;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -273,17 +274,18 @@ public final class StoreChanges {
                 config.settings().ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT));
     }
 
-    /** Forgets the removed stores that no region has a peer on. */
+    /** Deletes the tombstones that are proven to hold no peers, see {@link DrainCheck}. */
     public Change<Void> forgetRemoved(Scheduling state) {
         Change.Writes writes = new Change.Writes();
         ConfigDocument config = ConfigDocument.of(cluster.records());
         List<String> left = new ArrayList<>();
+        DrainCheck drain = new DrainCheck(state.cluster());
         for (Store store : stores.all()) {
             long id = store.getId();
             if (!StoreDirectory.removed(store)) {
                 continue;
             }
-            if (state.cluster().regions().on(id).count() > 0) {
+            if (drain.check(state.cluster().stores().get(id)) != DrainCheck.Result.DRAINED) {
                 left.add(Long.toUnsignedString(id));
                 continue;
             }

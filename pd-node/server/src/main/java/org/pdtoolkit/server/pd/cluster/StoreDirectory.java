@@ -103,20 +103,39 @@ public final class StoreDirectory {
         }
         Map<Long, Store> byId = new TreeMap<>(Long::compareUnsigned);
         IdentityHashMap<Bytes, Store> byRecord = new IdentityHashMap<>();
-        for (Bytes record : now.under(Records.STORES).values()) {
-            Store known = last.byRecord().get(record);
-            Store store = known == null ? decode(record) : known;
-            byId.put(store.getId(), store);
-            byRecord.put(record, store);
+        for (Map.Entry<String, Bytes> record : now.under(Records.STORES).entrySet()) {
+            Store known = last.byRecord().get(record.getValue());
+            Store store = known == null ? decodeOrNull(record.getKey(), record.getValue()) : known;
+            if (store != null) {
+                byId.put(store.getId(), store);
+                byRecord.put(record.getValue(), store);
+            }
         }
         Decoded fresh = new Decoded(now, byId, byRecord);
         decoded = fresh;
         return fresh;
     }
 
-    static Store decode(Bytes encoded) {
+    /** Returns null for an invalid record, which {@link StoreRecords} reports. */
+    private static Store decodeOrNull(String path, Bytes encoded) {
         try {
-            return Store.parseFrom(encoded.asByteBuffer());
+            return decode(path, encoded);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /**
+     * @throws IllegalArgumentException if the value is not the store that the path names
+     */
+    static Store decode(String path, Bytes encoded) {
+        try {
+            Store store = Store.parseFrom(encoded.asByteBuffer());
+            if (!Records.store(store.getId()).equals(path)) {
+                throw new IllegalArgumentException(
+                        "the record holds another store: " + Long.toUnsignedString(store.getId()));
+            }
+            return store;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("a store's record is damaged: " + e.getMessage(), e);
         }

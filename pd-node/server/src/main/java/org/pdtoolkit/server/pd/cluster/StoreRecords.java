@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.cluster.Cluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,6 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
-import org.pdtoolkit.schedule.store.StoreTable;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
 
@@ -55,34 +55,81 @@ public final class StoreRecords implements RecordReader {
     }
 
     @Override
-    public void read(Set<String> changed, Records records, Scheduling into) {
-        StoreTable stores = into.cluster().stores();
-        for (String path : changed) {
-            long id = Long.parseUnsignedLong(path.replaceAll("\\D", ""));
-            Bytes record = records.get(Records.store(id));
-            if (record == null) {
-                stores.remove(id);
-                into.cluster().limits().forget(id);
-                continue;
-            }
-            StoreInfo info = info(StoreDirectory.decode(record));
-            Store store = stores.get(id);
-            if (store == null) {
-                store = new Store(info);
-                long heard = info.lastHeartbeatNanos() / NANOS_PER_MILLI;
-                long silent = Math.max(0, unixMillis.getAsLong() - heard);
-                store.heardBefore(into.cluster().now() - silent);
-                stores.put(store);
-            } else {
-                store.info(info);
-            }
-            store.weights(weight(records, id, true), weight(records, id, false));
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(WEIGHTS)) {
+            parseWeight(value);
+        } else {
+            StoreDirectory.decode(path, value);
         }
     }
 
-    private static double weight(Records records, long id, boolean ofLeaders) {
-        Bytes text = records.get(weight(id, ofLeaders));
-        return text == null ? 1 : Double.parseDouble(text.toUtf8());
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Cluster cluster = into.cluster();
+        for (String path : changed) {
+            try {
+                read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, cluster);
+            } catch (NumberFormatException e) {
+                if (records.get(path) != null) {
+                    cluster.failures().invalidRecord(path, "the key does not name a store id");
+                }
+            }
+        }
+    }
+
+    private void read(long id, Records records, Cluster cluster) {
+        StoreInfo info = info(id, records, cluster);
+        if (info == null) {
+            cluster.stores().remove(id);
+            cluster.limits().forget(id);
+            return;
+        }
+        Store store = cluster.stores().get(id);
+        if (store == null) {
+            store = new Store(info);
+            store.inherit(cluster.now());
+            if (info.lastHeartbeatNanos() > 0) {
+                long heard = info.lastHeartbeatNanos() / NANOS_PER_MILLI;
+                store.heardBefore(cluster.now() - Math.max(0, unixMillis.getAsLong() - heard));
+            }
+            cluster.stores().put(store);
+        } else {
+            store.info(info);
+        }
+        store.weights(
+                weight(weight(id, true), records, cluster),
+                weight(weight(id, false), records, cluster));
+    }
+
+    /** Returns null if the store has no record, or an invalid one. */
+    private static StoreInfo info(long id, Records records, Cluster cluster) {
+        String path = Records.store(id);
+        Bytes record = records.get(path);
+        try {
+            return record == null ? null : info(StoreDirectory.decode(path, record));
+        } catch (IllegalArgumentException e) {
+            cluster.failures().blockingRecord(path, e.getMessage());
+            return null;
+        }
+    }
+
+    private static double weight(String path, Records records, Cluster cluster) {
+        Bytes text = records.get(path);
+        try {
+            return text == null ? 1 : parseWeight(text);
+        } catch (IllegalArgumentException e) {
+            cluster.failures().invalidRecord(path, e.getMessage());
+            return 1;
+        }
+    }
+
+    private static double parseWeight(Bytes text) {
+        double weight = Double.parseDouble(text.toUtf8());
+        if (!Double.isFinite(weight) || weight < 0) {
+            throw new IllegalArgumentException(
+                    "invalid store weight " + weight + ": expected a finite number, 0 or more");
+        }
+        return weight;
     }
 
     static StoreInfo info(org.pdtoolkit.wire.metapb.Store store) {

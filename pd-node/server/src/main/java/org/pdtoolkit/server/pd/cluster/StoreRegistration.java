@@ -72,7 +72,16 @@ public final class StoreRegistration {
         if (changed != config) {
             writes.put(Records.CONFIG, changed.encode());
         }
-        return writes.put(Records.store(kept.getId()), Bytes.wrap(kept.toByteArray())).answer(null);
+        String path = Records.store(kept.getId());
+        boolean first = cluster.records().get(path) == null;
+        return writes.put(path, Bytes.wrap(kept.toByteArray()))
+                .then(
+                        state -> {
+                            if (first) {
+                                state.cluster().stores().get(kept.getId()).markNew();
+                            }
+                            return null;
+                        });
     }
 
     private static void checkEngine(Store store, Settings settings) {

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.cluster.DrainCheck;
+import java.util.Map;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
@@ -26,6 +28,9 @@ public final class Upkeep {
     private final PdScheduling cluster;
     private final StoreDirectory stores;
 
+    /** The reasons that were logged last. Thread: "regions". */
+    private Map<Long, DrainCheck.Result> held = Map.of();
+
     public Upkeep(PdScheduling cluster, StoreDirectory stores) {
         this.cluster = cluster;
         this.stores = stores;
@@ -42,6 +47,7 @@ public final class Upkeep {
         }
         List<StoreLife.Due> due =
                 state.storeLife().tick(state.patrol().prepared(), state.patrol().lastRoundMillis());
+        logHeld(state);
         Change.Writes writes = new Change.Writes();
         ConfigDocument before = ConfigDocument.of(cluster.records());
         ConfigDocument config = before;
@@ -63,6 +69,35 @@ public final class Upkeep {
             writes.put(Records.CONFIG, config.encode());
         }
         return writes.answer(null);
+    }
+
+    /** Logs, once per reason, why a store that shows no peers stays Offline. */
+    private void logHeld(Scheduling state) {
+        Map<Long, DrainCheck.Result> before = held;
+        held = state.storeLife().held();
+        held.forEach(
+                (id, reason) -> {
+                    if (reason == before.get(id)) {
+                        return;
+                    }
+                    if (reason == DrainCheck.Result.REPORTS_REGIONS) {
+                        LOG.warn(
+                                "store {} stays Offline: no known region has a peer on it, but its"
+                                        + " heartbeat has region_count={}; it becomes Tombstone"
+                                        + " when that is 0, or after it is stopped",
+                                Long.toUnsignedString(id),
+                                stores.stats(id).getRegionCount());
+                    } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
+                        LOG.warn(
+                                "store {} stays Offline: it has not confirmed that it is empty, and"
+                                        + " not every key range has sent a region heartbeat to this"
+                                        + " leader ({} of {} known regions have); start the store,"
+                                        + " or check for range holes and regions without a leader",
+                                Long.toUnsignedString(id),
+                                state.cluster().regions().reported(),
+                                state.cluster().regions().size());
+                    }
+                });
     }
 
     private static Store moved(Store store, StoreState state, NodeState nodeState) {

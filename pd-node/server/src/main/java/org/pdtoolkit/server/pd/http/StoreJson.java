@@ -59,7 +59,10 @@ final class StoreJson {
     /** The state, or how long the store has been silent if it should not be. */
     String state(Store store) {
         if (store.getState() == StoreState.Up) {
-            long silentMillis = (nowNanos - store.getLastHeartbeat()) / NANOS_PER_MILLI;
+            long silentMillis =
+                    Math.min(
+                            (nowNanos - store.getLastHeartbeat()) / NANOS_PER_MILLI,
+                            cluster.stores().get(store.getId()).silentMillis(cluster.now()));
             if (silentMillis > cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME)) {
                 return "Down";
             }

@@ -100,7 +100,7 @@ final class StoreReadings {
             return "down";
         } else if (silent > Store.UNHEALTHY_MILLIS) {
             return "unhealth";
-        } else if (store.disconnected(cluster.now())) {
+        } else if (store.silent(cluster.now())) {
             return "disconnected";
         }
         return store.slow() ? "slow" : "up";

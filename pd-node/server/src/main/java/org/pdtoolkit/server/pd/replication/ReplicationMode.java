@@ -204,6 +204,10 @@ public final class ReplicationMode {
             return Optional.empty();
         }
         ReplicationSettings settings = ReplicationSettings.of(cluster.records());
+        if (!DrOutlook.known(
+                state.cluster().stores().all(), settings.places(), state.cluster().now())) {
+            return Optional.empty();
+        }
         DrOutlook outlook =
                 DrOutlook.of(
                         state.cluster().stores().all(),

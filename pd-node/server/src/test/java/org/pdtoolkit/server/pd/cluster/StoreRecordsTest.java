@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,18 +22,20 @@ class StoreRecordsTest {
             delimiter = '|',
             textBlock =
                     """
-                    HEARD_MINUTES_AGO | DOWN
-                    4                 | false
+                    HEARD_MINUTES_AGO | DISCONNECTED
+                    0                 | false
+                    4                 | true
                     31                | true
                     # its clock was ahead
                     -5                | false
                     """)
-    void aNewLeaderKnowsWhenAStoreWasHeardLast(long minutes, boolean down) {
+    void aNewLeaderKnowsWhenAStoreWasHeardLast(long minutes, boolean disconnected) {
         var scheduling = new ScriptedScheduling(new StoreRecords(() -> NOW));
         long heard = (NOW - minutes * 60_000) * 1_000_000;
         Store store = Store.newBuilder().setId(1).setLastHeartbeat(heard).build();
         scheduling.with(Records.store(1), Bytes.wrap(store.toByteArray()));
         Cluster cluster = scheduling.scheduling.cluster();
-        assertEquals(down, StoreFilter.down(cluster, cluster.stores().get(1)));
+        assertEquals(disconnected, cluster.stores().get(1).disconnected(cluster.now()));
+        assertFalse(StoreFilter.down(cluster, cluster.stores().get(1)));
     }
 }

@@ -65,9 +65,10 @@ class RecoveryPagesTest {
                             .build();
             cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
         }
+        cluster.scheduling.cluster().now(60_000);
         heartbeat(null);
         RecoveryRequests requests = new RecoveryRequests(cluster, stores, () -> 500);
-        new RecoveryPages(placement, requests, () -> 0, () -> 0).addTo(router);
+        new RecoveryPages(placement, requests, () -> 0, () -> 60_000).addTo(router);
     }
 
     /** Of store 1. */
