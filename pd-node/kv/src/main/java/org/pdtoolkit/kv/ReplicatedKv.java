@@ -29,6 +29,14 @@ public interface ReplicatedKv {
     }
 
     /**
+     * Returns the same store with a larger limit on the size of one request, for records that PD
+     * keeps in one value. An implementation without a limit returns itself.
+     */
+    default ReplicatedKv allowingRequestBytes(int bytesMax) {
+        return this;
+    }
+
+    /**
      * Checks a write that PD is about to make for a client against the storage quota. Elections,
      * timestamps and id allocation skip this check. A full store still accepts deletions and,
      * within a reserve, small updates of existing keys.

@@ -6,8 +6,10 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.cluster.StoreLife;
 import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
@@ -23,6 +25,8 @@ import org.pdtoolkit.schedule.store.StoreStats;
 /**
  * All of scheduling behind one face: what stores report goes in, commands for them come out.
  *
+ * <p>Each stage reports its exceptions to {@link Failures}, and the other stages still run.
+ *
  * <p>It lives as long as one term of the PD leader; the regions may be older. Thread: the owner of
  * the cluster.
  */
@@ -30,7 +34,14 @@ public final class Scheduling {
     /** How often operators are looked after that no heartbeat has touched. */
     private static final long OPERATORS_MILLIS = 500;
 
+    /** The largest power of ten in a long. Users set up to 127 digits to ignore the flow. */
+    private static final int LONG_DIGITS = 18;
+
+    private static final String OPERATORS = "operators";
+    private static final String HOT_STATISTICS = "hot-statistics";
+
     private final Cluster cluster;
+    private final Failures failures;
     private final Operators operators;
     private final Patrol patrol;
     private final Schedulers schedulers;
@@ -46,6 +57,7 @@ public final class Scheduling {
      */
     public Scheduling(Cluster cluster) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
+        failures = cluster.failures();
         operators = new Operators(cluster);
         patrol = new Patrol(cluster, operators);
         operators.watch(new Outcomes(patrol.check()));
@@ -109,13 +121,16 @@ public final class Scheduling {
         cluster.now(now);
         if (now >= nextOperators) {
             nextOperators = now + OPERATORS_MILLIS;
-            operators.tick();
+            failures.contain(OPERATORS, operators::tick);
         }
-        cluster.affinity().tick();
-        patrol.tick(trail, enough);
+        failures.contain("affinity", cluster.affinity()::tick);
+        if (failures.blocksScheduling()) {
+            return;
+        }
+        failures.contain("patrol", () -> patrol.tick(trail, enough));
         if (patrol.prepared()) {
             schedulers.tick(trail);
-            splitScatter.tick();
+            failures.contain("split-scatter", splitScatter::tick);
         }
     }
 
@@ -127,7 +142,7 @@ public final class Scheduling {
      */
     public void goOn(long now) {
         cluster.now(now);
-        if (patrol.prepared()) {
+        if (!failures.blocksScheduling() && patrol.prepared()) {
             schedulers.tick(trail);
         }
     }
@@ -149,8 +164,18 @@ public final class Scheduling {
                 regions.isNews(region, flowUnit())
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
-        cluster.hot().regionReported(region);
-        operators.onHeartbeat(change.region());
+        // The index has changed, so the caller must get the change whatever fails from here on.
+        try {
+            cluster.hot().regionReported(region);
+        } catch (RuntimeException e) {
+            failures.report(HOT_STATISTICS, e);
+        }
+        try {
+            operators.onHeartbeat(change.region());
+        } catch (RuntimeException e) {
+            failures.report(OPERATORS, e);
+            failures.contain(OPERATORS, () -> operators.cancel(report.id(), CancelReason.UNKNOWN));
+        }
         if (region.leader() != null && region.leader().witness()) {
             schedulers.ledByWitness(region);
         }
@@ -160,7 +185,8 @@ public final class Scheduling {
     /** Bytes read and written are news only as other multiples of this. */
     private long flowUnit() {
         long unit = 1;
-        for (long i = cluster.settings().count(Setting.FLOW_ROUND_BY_DIGIT); i > 0; i--) {
+        long digits = cluster.settings().count(Setting.FLOW_ROUND_BY_DIGIT);
+        for (long i = Math.min(digits, LONG_DIGITS); i > 0; i--) {
             unit *= 10;
         }
         return unit;
@@ -173,7 +199,7 @@ public final class Scheduling {
             return false;
         }
         store.heartbeat(stats, cluster.now());
-        cluster.hot().storeReported(storeId, stats);
+        failures.contain(HOT_STATISTICS, () -> cluster.hot().storeReported(storeId, stats));
         return true;
     }
 

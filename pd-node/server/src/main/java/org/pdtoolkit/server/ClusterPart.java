@@ -26,6 +26,7 @@ import org.pdtoolkit.server.pd.cluster.AffinityRecords;
 import org.pdtoolkit.server.pd.cluster.BucketReports;
 import org.pdtoolkit.server.pd.cluster.ClusterTimestamps;
 import org.pdtoolkit.server.pd.cluster.ConfigRecords;
+import org.pdtoolkit.server.pd.cluster.FailureReporter;
 import org.pdtoolkit.server.pd.cluster.KeptRecords;
 import org.pdtoolkit.server.pd.cluster.LabelRecords;
 import org.pdtoolkit.server.pd.cluster.LongRequests;
@@ -51,6 +52,7 @@ import org.pdtoolkit.server.pd.grpc.SplitCalls;
 import org.pdtoolkit.server.pd.grpc.StoreCalls;
 import org.pdtoolkit.server.pd.grpc.StoreStreams;
 import org.pdtoolkit.server.pd.grpc.SyncCalls;
+import org.pdtoolkit.server.pd.http.FailureEndpoints;
 import org.pdtoolkit.server.pd.http.ReadyPages;
 import org.pdtoolkit.server.pd.http.ReplicationPages;
 import org.pdtoolkit.server.pd.keyspace.KeyspaceRecords;
@@ -89,6 +91,7 @@ final class ClusterPart implements Part {
     private final SyncCalls followers;
     private final ClusterMetrics metrics;
     private final HeartbeatMetrics heartbeats;
+    private final FailureReporter failures = new FailureReporter();
     private final QueryCounters queries = new QueryCounters();
 
     /** Looks at all regions for the metrics. */
@@ -159,7 +162,15 @@ final class ClusterPart implements Part {
                             history::next);
         }
         placement.runs(cluster);
+        registerMetrics();
+    }
+
+    private void registerMetrics() {
         node.metrics()
+                .gauge(
+                        "pd_invalid_records",
+                        "Stored records that the leader cannot read.",
+                        failures::invalidRecords)
                 .gauge(
                         "pd_region_reports_waiting",
                         "Region heartbeats that came and were not taken in yet.",
@@ -271,7 +282,7 @@ final class ClusterPart implements Part {
 
     @Override
     public List<Pages> pages() {
-        return List.of(new ReplicationPages(placement, replication));
+        return List.of(new ReplicationPages(placement, replication), new FailureEndpoints(placement, cluster));
     }
 
     @Override
@@ -331,6 +342,7 @@ final class ClusterPart implements Part {
 
         @Override
         public void begun(Scheduling scheduling) {
+            scheduling.cluster().failures().listener(failures);
             metrics.begun(scheduling);
             OwnerThread regions = node.threads().regions();
             stopTicks =
@@ -376,6 +388,7 @@ final class ClusterPart implements Part {
         @Override
         public void ended() {
             stopTicks.forEach(Runnable::run);
+            failures.reset();
             stores.forget();
             timestamps.forget();
             followers.stop();

@@ -51,16 +51,6 @@ final class DataPart implements Part {
     private final ResourceGroups resourceGroups;
     private final Markers markers;
 
-    DataPart(NodeSetup node, PlacementPart placement, PdScheduling cluster) {
-        this(
-                node,
-                placement,
-                cluster,
-                new GuardedKv(
-                        node.runtime().kv(),
-                        io.grpc.util.TransmitStatusRuntimeExceptionInterceptor.instance()));
-    }
-
     /**
      * @param cluster where keyspaces are among the records
      */

@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pdtoolkit.server.work.AdapterTimer;
+import org.pdtoolkit.server.work.FailureLog;
 
 /**
  * The threads of the parts. A part whose state grows with the cluster, as that of stores and
@@ -24,9 +25,21 @@ record NodeThreads(
     static NodeThreads start(Consumer<Throwable> onFatal) {
         return new NodeThreads(
                 new OwnerThread("cluster", onFatal),
-                new OwnerThread("regions", onFatal),
+                new OwnerThread("regions", failure -> contain(failure, onFatal)),
                 new AdapterTimer(),
                 new ConcurrentLinkedQueue<>());
+    }
+
+    /**
+     * Stores, regions and scheduling work on input from outside, which the next leader would get
+     * too. Only a failure of the JVM stops the node.
+     */
+    private static void contain(Throwable failure, Consumer<Throwable> onFatal) {
+        if (failure instanceof RuntimeException || failure instanceof StackOverflowError) {
+            FailureLog.record("regions", failure);
+        } else {
+            onFatal.accept(failure);
+        }
     }
 
     /** Repeats a short task on the timer until the node begins to stop. */

@@ -11,8 +11,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The one thread that changes the state of a part. A task that fails leaves a state that nobody
- * foresaw: the node must stop.
+ * The one thread that changes the state of a part. The part decides what a failed task means: the
+ * node stops, or the failure is contained.
  *
  * <p>Thread: any.
  */
@@ -20,15 +20,15 @@ final class OwnerThread implements Executor, AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(OwnerThread.class);
 
     private final String name;
-    private final Consumer<Throwable> onFatal;
+    private final Consumer<Throwable> onFailure;
     private final ScheduledExecutorService thread;
 
     /**
-     * @param onFatal told when a task fails
+     * @param onFailure called with what a task throws
      */
-    OwnerThread(String name, Consumer<Throwable> onFatal) {
+    OwnerThread(String name, Consumer<Throwable> onFailure) {
         this.name = name;
-        this.onFatal = onFatal;
+        this.onFailure = onFailure;
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, name));
     }
 
@@ -64,7 +64,7 @@ final class OwnerThread implements Executor, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                onFatal.accept(e);
+                onFailure.accept(e);
             }
         };
     }

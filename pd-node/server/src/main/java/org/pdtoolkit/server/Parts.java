@@ -31,7 +31,7 @@ record Parts(List<Part> all, Optional<PlacementPart> placement) {
         all.add(cluster);
         all.add(new AdminPart(node, placement, cluster));
         all.add(new ToolsPart(node, placement, cluster, etcd.checks()));
-        all.add(new DataPart(node, placement, cluster.scheduling()));
+        all.add(new DataPart(node, placement, cluster.scheduling(), etcd.guardedKv()));
         return new Parts(all, Optional.of(placement));
     }
 

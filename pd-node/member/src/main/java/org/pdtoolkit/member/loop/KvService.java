@@ -69,6 +69,8 @@ public final class KvService implements EtcdKv {
     /** The only term in which writes are made, as its leader; or {@link Proposal#ANY_TERM}. */
     private final long term;
 
+    private final int requestBytesMax;
+
     public KvService(
             NodeContext context,
             ConsensusLoop consensus,
@@ -88,9 +90,10 @@ public final class KvService implements EtcdKv {
         this.client = null;
         this.quota = new AtomicReference<>();
         this.term = Proposal.ANY_TERM;
+        this.requestBytesMax = context.options().requestBytesMax();
     }
 
-    private KvService(KvService other, Identity client, boolean waitsForLeader, long term) {
+    private KvService(KvService other, Identity client, boolean waitsForLeader, long term, int requestBytesMax) {
         this.context = other.context;
         this.consensus = other.consensus;
         this.apply = other.apply;
@@ -103,21 +106,27 @@ public final class KvService implements EtcdKv {
         this.client = client;
         this.quota = other.quota;
         this.term = term;
+        this.requestBytesMax = requestBytesMax;
     }
 
     /** The same store for callers whose writes wait for a leader. */
     public KvService waitingForLeader() {
-        return new KvService(this, null, true, Proposal.ANY_TERM);
+        return new KvService(this, null, true, Proposal.ANY_TERM, requestBytesMax);
     }
 
     @Override
     public KvService as(Identity newClient) {
-        return new KvService(this, newClient, true, Proposal.ANY_TERM);
+        return new KvService(this, newClient, true, Proposal.ANY_TERM, requestBytesMax);
     }
 
     @Override
     public KvService asLeaderOf(long onlyTerm) {
-        return new KvService(this, client, waitsForLeader, onlyTerm);
+        return new KvService(this, client, waitsForLeader, onlyTerm, requestBytesMax);
+    }
+
+    @Override
+    public KvService allowingRequestBytes(int bytesMax) {
+        return new KvService(this, client, waitsForLeader, term, Math.max(bytesMax, requestBytesMax));
     }
 
     /** Sets what clients' requests must fit into. To be called once, before the node starts. */
@@ -298,7 +307,7 @@ public final class KvService implements EtcdKv {
     }
 
     private CompletableFuture<Outcome> propose(Envelope.Kind kind, Bytes payload, long onlyTerm) {
-        if (payload.size() + Envelope.HEADER_BYTES > context.options().requestBytesMax()) {
+        if (payload.size() + Envelope.HEADER_BYTES > requestBytesMax) {
             return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
         }
         if (waitsForLeader && state.committedIndex() - state.appliedIndex() > APPLY_LAG_MAX) {

@@ -4,23 +4,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
-import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -43,13 +38,16 @@ import org.pdtoolkit.schedule.Scheduling;
 final class RecordLedger {
     static final int WAITING_MAX = 10_000;
 
-    /** Half of what a transaction may hold: the other half is for its groups. */
-    private static final int GROUPED_MIN = 64;
+    /** A record is one value, as in PD, and so one Raft entry. */
+    static final int RECORD_BYTES_MAX = 8 << 20;
+
+    /** The largest transaction: such a record, its key and the guard. */
+    static final int TRANSACTION_BYTES_MAX = RECORD_BYTES_MAX + (64 << 10);
 
     private final OwnedKv kv;
     private final KeyPath keys;
-    private final Term term;
-    private final List<RecordReader> readers;
+    private final RecordWriter writer;
+    private final RecordReaders readers;
     private final Scheduling scheduling;
     private final Consumer<Records> publish;
     private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
@@ -63,8 +61,15 @@ final class RecordLedger {
     /** The outcome of a write is unknown. */
     private boolean doubtful;
 
+    /**
+     * A queued change.
+     *
+     * @param checked whether its writes must pass the readers' validation and the quota
+     */
     private record Waiting<T>(
-            Function<Scheduling, Change<T>> decision, CompletableFuture<T> answer) {}
+            Function<Scheduling, Change<T>> decision,
+            CompletableFuture<T> answer,
+            boolean checked) {}
 
     RecordLedger(
             OwnedKv kv,
@@ -75,8 +80,8 @@ final class RecordLedger {
             Consumer<Records> publish) {
         this.kv = kv;
         this.keys = keys;
-        this.term = term;
-        this.readers = readers;
+        this.writer = new RecordWriter(kv, keys, term);
+        this.readers = new RecordReaders(readers, scheduling);
         this.scheduling = scheduling;
         this.publish = publish;
     }
@@ -86,106 +91,83 @@ final class RecordLedger {
      * here; {@code done} gets null, or why that failed.
      */
     void load(Consumer<String> done) {
-        read(Op.Range::asSerializable, done);
-    }
-
-    private void read(UnaryOperator<Op.Range> how, Consumer<String> done) {
-        busy = true;
-        List<Op> reads = new ArrayList<>();
-        for (RecordReader reader : readers) {
-            for (String path : reader.paths()) {
-                Bytes key = keys.of(path);
-                KeyRange range = prefix(path) ? KeyRange.prefix(key) : KeyRange.single(key);
-                reads.add(how.apply(Op.Range.of(range)));
-            }
-        }
-        kv.txn(
-                List.of(),
-                reads,
-                List.of(),
-                (result, error) -> {
-                    if (closed) {
-                        return;
-                    }
-                    busy = false;
-                    String failure = error == null ? loaded(result) : error.getMessage();
+        read(
+                failure -> {
                     if (failure == null) {
-                        complete(done);
+                        writeMissing(done);
                     } else {
                         done.accept(failure);
                     }
                 });
     }
 
-    /** Writes what every cluster has, where it is missing. */
-    private void complete(Consumer<String> done) {
-        Map<String, Optional<Bytes>> missing = new TreeMap<>();
-        for (RecordReader reader : readers) {
-            reader.missing(records).forEach((path, value) -> missing.put(path, Optional.of(value)));
-        }
+    private void writeMissing(Consumer<String> done) {
+        Map<String, Optional<Bytes>> missing = readers.missing(records);
         if (missing.isEmpty()) {
             done.accept(null);
             return;
         }
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        waiting.add(new Waiting<>(state -> new Change<>(missing, after -> null), written, false));
+        kv.deliver(written, (any, error) -> done.accept(error == null ? null : error.getMessage()));
+    }
+
+    /**
+     * Loads the records. A committed change counts as written, and {@code loaded} does not wait
+     * until the rest of it is applied; only later changes do.
+     */
+    private void read(Consumer<String> loaded) {
         busy = true;
-        kv.txn(
-                term.guard(),
-                writes(missing),
-                List.of(),
-                (result, error) -> {
+        List<KeyRange> ranges = new ArrayList<>(readers.ranges(keys));
+        ranges.add(writer.ownKeys());
+        RecordScan.read(
+                kv,
+                ranges,
+                (pairs, error) -> {
                     if (closed) {
                         return;
                     }
-                    busy = false;
                     if (error != null) {
-                        done.accept(error.getMessage());
-                    } else if (!result.succeeded()) {
-                        done.accept("another member leads");
-                    } else {
-                        follow(missing.keySet(), records.with(missing));
-                        done.accept(null);
+                        loaded.accept(error.getMessage());
+                        proceed(false);
+                        return;
                     }
+                    RecordWriter.Journal journal = replace(pairs);
+                    loaded.accept(null);
+                    writer.recover(journal, failure -> proceed(failure == null));
                 });
     }
 
-    private String loaded(OpResult.Txn result) {
+    private RecordWriter.Journal replace(List<KeyValue> pairs) {
+        KeyRange writers = writer.ownKeys();
+        List<KeyValue> own = new ArrayList<>();
         Map<String, Bytes> found = new HashMap<>();
-        for (OpResult response : result.responses()) {
-            for (KeyValue pair : ((OpResult.Range) response).pairs()) {
+        for (KeyValue pair : pairs) {
+            if (writers.contains(pair.key())) {
+                own.add(pair);
+            } else {
                 found.put(keys.path(pair.key()), pair.value());
             }
         }
+        RecordWriter.Journal journal =
+                writer.open(own, e -> scheduling.cluster().failures().report("records", e));
         Records now = Records.of(found);
-        Set<String> changed = new TreeSet<>(now.paths());
-        changed.addAll(records.paths());
-        changed.removeIf(path -> Objects.equals(records.get(path), now.get(path)));
-        try {
-            follow(changed, now);
-            return null;
-        } catch (IllegalArgumentException e) {
-            return e.getMessage();
+        for (RecordWriter.Staged staged : journal.batches()) {
+            now = now.with(staged.batch().writes());
         }
+        Records before = records;
+        Records after = now;
+        Set<String> changed = new HashSet<>(after.paths());
+        changed.addAll(before.paths());
+        changed.removeIf(path -> Objects.equals(before.get(path), after.get(path)));
+        follow(changed, after);
+        return journal;
     }
 
     private void follow(Set<String> changed, Records now) {
         records = now;
         publish.accept(now);
-        changed.forEach(scheduling.cluster().failures()::corrected);
-        for (RecordReader reader : readers) {
-            Set<String> its = new TreeSet<>(changed);
-            its.removeIf(path -> reader.paths().stream().noneMatch(own -> matches(own, path)));
-            if (!its.isEmpty()) {
-                reader.read(its, now, scheduling);
-            }
-        }
-    }
-
-    private static boolean prefix(String path) {
-        return path.endsWith("/");
-    }
-
-    private static boolean matches(String own, String path) {
-        return prefix(own) ? path.startsWith(own) : path.equals(own);
+        readers.apply(changed, now);
     }
 
     <T> void change(Function<Scheduling, Change<T>> decision, CompletableFuture<T> answer) {
@@ -194,7 +176,18 @@ final class RecordLedger {
                     new PlacementException(PlacementError.STORE, "too many changes wait"));
             return;
         }
-        waiting.add(new Waiting<>(decision, answer));
+        waiting.add(new Waiting<>(decision, answer, true));
+        next();
+    }
+
+    /**
+     * Ends a read or write.
+     *
+     * @param known whether memory and the store agree
+     */
+    private void proceed(boolean known) {
+        busy = false;
+        doubtful = !known;
         next();
     }
 
@@ -208,7 +201,10 @@ final class RecordLedger {
         Change<T> change;
         try {
             change = next.decision().apply(scheduling);
-        } catch (RuntimeException e) {
+            if (next.checked()) {
+                check(change.writes());
+            }
+        } catch (RuntimeException | StackOverflowError e) {
             next.answer().completeExceptionally(e);
             return;
         }
@@ -217,43 +213,30 @@ final class RecordLedger {
             return;
         }
         busy = true;
-        kv.txn(
-                term.guard(),
-                writes(change.writes()),
-                List.of(),
-                (result, error) -> {
-                    busy = false;
-                    if (error != null) {
-                        doubtful = true;
-                        next.answer().completeExceptionally(unknown(error));
-                    } else if (!result.succeeded()) {
-                        // Another member leads; this term is about to hear of it.
-                        next.answer().completeExceptionally(steppedDown());
-                    } else {
+        writer.write(
+                change.writes(),
+                failure -> {
+                    if (failure == null) {
                         finish(change, next.answer());
+                    } else {
+                        next.answer().completeExceptionally(failure);
                     }
-                    next();
+                    proceed(failure == null);
                 });
     }
 
-    private List<Op> writes(Map<String, Optional<Bytes>> byPath) {
-        List<Op> ops = new ArrayList<>(byPath.size());
-        byPath.forEach(
-                (path, value) -> {
-                    Bytes key = keys.of(path);
-                    ops.add(value.isPresent() ? Op.Put.of(key, value.get()) : Op.Delete.of(key));
-                });
-        return ops.size() <= GROUPED_MIN ? ops : grouped(ops);
-    }
-
-    /** The store limits how many operations stand side by side, so many go into inner ones. */
-    private static List<Op> grouped(List<Op> ops) {
-        List<Op> groups = new ArrayList<>();
-        for (int from = 0; from < ops.size(); from += GROUPED_MIN) {
-            int until = Math.min(from + GROUPED_MIN, ops.size());
-            groups.add(Op.Txn.when(List.of(), ops.subList(from, until)));
+    private void check(Map<String, Optional<Bytes>> writes) {
+        for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
+            int size = RecordBatch.encodedSize(write);
+            if (size > RECORD_BYTES_MAX) {
+                throw new PlacementException(
+                        PlacementError.STORE,
+                        "a record of %d bytes exceeds the limit of %d; split it into several"
+                                .formatted(size, RECORD_BYTES_MAX));
+            }
         }
-        return groups;
+        readers.validate(writes);
+        kv.requireSpace(writer.ops(writes));
     }
 
     private <T> void finish(Change<T> change, CompletableFuture<T> answer) {
@@ -262,30 +245,22 @@ final class RecordLedger {
                 follow(change.writes().keySet(), records.with(change.writes()));
             }
             answer.complete(change.answer().apply(scheduling));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             answer.completeExceptionally(e);
         }
-    }
-
-    private static PlacementException unknown(KvException error) {
-        return new PlacementException(
-                PlacementError.STORE,
-                "writing the cluster's records: " + error.getMessage(),
-                error);
-    }
-
-    private static PlacementException steppedDown() {
-        return new PlacementException(PlacementError.NOT_LEADER_ANYMORE, "stepped down meanwhile");
     }
 
     /** To be called often: settles an unknown outcome. */
     void tick() {
         if (doubtful && !busy) {
-            read(
-                    UnaryOperator.identity(),
-                    failure -> {
-                        doubtful = failure != null;
-                        next();
+            busy = true;
+            writer.fence(
+                    fenced -> {
+                        if (fenced) {
+                            read(failure -> {});
+                        } else {
+                            proceed(false);
+                        }
                     });
         }
     }
@@ -295,6 +270,6 @@ final class RecordLedger {
         closed = true;
         List<Waiting<?>> left = List.copyOf(waiting);
         waiting.clear();
-        left.forEach(change -> change.answer().completeExceptionally(steppedDown()));
+        left.forEach(change -> change.answer().completeExceptionally(RecordWriter.steppedDown()));
     }
 }

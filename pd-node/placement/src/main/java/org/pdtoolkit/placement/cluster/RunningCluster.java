@@ -26,6 +26,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
@@ -40,6 +41,7 @@ import org.pdtoolkit.schedule.region.RegionReads;
  * not cost the leader its lease. What other threads may call says {@link PdScheduling}.
  */
 public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
+    private static final String HEARTBEAT = "region-heartbeat";
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
     /**
@@ -99,7 +101,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
             List<RecordReader> readers,
             ClusterListener listener) {
         this.owner = owner;
-        this.kv = new OwnedKv(kv, owner);
+        this.kv = new OwnedKv(kv.allowingRequestBytes(RecordLedger.TRANSACTION_BYTES_MAX), owner);
         this.time = time;
         this.cluster = cluster;
         this.leadership = leadership;
@@ -227,11 +229,13 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
 
     /** Does what is due. Owner thread, every 10 ms or so while it runs. */
     public void tick() {
+        if (ledger != null) {
+            ledger.tick();
+        }
         if (scheduling == null) {
             return;
         }
         ids.refill();
-        ledger.tick();
         long begin = time.monotonicNanos();
         scheduling.tick(nowMillis(), () -> time.monotonicNanos() - begin > CHECKING_NANOS);
         sendCommands();
@@ -243,7 +247,9 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     private void sendCommands() {
-        scheduling.takeCommands().forEach(listener::command);
+        for (Command command : scheduling.takeCommands()) {
+            scheduling.cluster().failures().contain("commands", () -> listener.command(command));
+        }
     }
 
     private long nowMillis() {
@@ -256,7 +262,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
                 answer -> {
                     try {
                         answer.complete(question.apply(scheduling));
-                    } catch (RuntimeException e) {
+                    } catch (RuntimeException | StackOverflowError e) {
                         answer.completeExceptionally(e);
                     }
                 });
@@ -355,14 +361,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private void takeReports() {
         List<Region> some = reports.take();
         if (scheduling != null) {
-            long begin = time.monotonicNanos();
-            for (Region region : some) {
-                listener.reported(scheduling.regionHeartbeat(region));
-            }
-            listener.handled(some, time.monotonicNanos() - begin);
-            // The region waits for its next step, and others for the place of an operator.
-            scheduling.goOn(nowMillis());
-            sendCommands();
+            scheduling.cluster().failures().contain(HEARTBEAT, () -> handle(some));
         }
         reports.release();
         boolean more = reports.taken();
@@ -374,5 +373,20 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         if (more) {
             owner.execute(this::takeReports);
         }
+    }
+
+    private void handle(List<Region> heartbeats) {
+        long begin = time.monotonicNanos();
+        for (Region region : heartbeats) {
+            try {
+                listener.reported(scheduling.regionHeartbeat(region));
+            } catch (RuntimeException | StackOverflowError e) {
+                scheduling.cluster().failures().report(HEARTBEAT, e);
+            }
+        }
+        listener.handled(heartbeats, time.monotonicNanos() - begin);
+        // The region waits for its next step, and others for the place of an operator.
+        scheduling.goOn(nowMillis());
+        sendCommands();
     }
 }

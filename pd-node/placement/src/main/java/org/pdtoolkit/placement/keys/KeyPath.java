@@ -141,6 +141,30 @@ public final class KeyPath {
         return of("raft/r/" + Records.padded(regionId));
     }
 
+    /** Prefix of the record fence and the record journal, which PD does not have. */
+    public Bytes recordWriter() {
+        return of("record_writer/");
+    }
+
+    /** Empty; its mod revision changes after each write of records whose outcome is unknown. */
+    public Bytes recordFence() {
+        return of("record_writer/fence");
+    }
+
+    /** Prefix: a change of records that is too large for one transaction, while it is written. */
+    public Bytes journal() {
+        return of("record_writer/journal/");
+    }
+
+    public Bytes journalBatch(int number) {
+        return of("record_writer/journal/" + Records.padded(number));
+    }
+
+    /** Empty; exists once all batches are in the journal. */
+    public Bytes journalCommit() {
+        return of("record_writer/journal/commit");
+    }
+
     private Bytes member(long memberId, String leaf) {
         return of("member/" + Long.toUnsignedString(memberId) + '/' + leaf);
     }

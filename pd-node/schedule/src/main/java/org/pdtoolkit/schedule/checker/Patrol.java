@@ -113,7 +113,7 @@ public final class Patrol {
                 continue;
             }
             looked++;
-            List<Operator> found = check.check(region, trail);
+            List<Operator> found = checkContained(region, trail);
             boolean merge = !found.isEmpty() && found.get(0).partner() != null;
             if (!found.isEmpty() && !merge && !operators.exceedsLimits(found)) {
                 operators.offer(found);
@@ -147,8 +147,9 @@ public final class Patrol {
                 return looked;
             }
             looked++;
-            look(region, trail);
+            // First, so that the next tick continues behind a region whose check has failed.
             reached = region;
+            look(region, trail);
             // The others take less time than to ask for it.
             if (check.fits() != fits && enough.getAsBoolean()) {
                 return looked;
@@ -174,7 +175,7 @@ public final class Patrol {
             check.pending().remove(region.id());
             return;
         }
-        List<Operator> found = check.check(region, trail);
+        List<Operator> found = checkContained(region, trail);
         if (found.isEmpty()) {
             return;
         }
@@ -186,6 +187,16 @@ public final class Patrol {
         }
     }
 
+    /** A checker that fails on one region must not keep the others from being repaired. */
+    private List<Operator> checkContained(Region region, Trail trail) {
+        try {
+            return check.check(region, trail);
+        } catch (RuntimeException | StackOverflowError e) {
+            cluster.failures().report("checkers", e);
+            return List.of();
+        }
+    }
+
     /**
      * Tells all reasons why nothing is done for a region.
      *
@@ -193,7 +204,7 @@ public final class Patrol {
      */
     public List<Operator> explain(Region region, Trail trail) {
         Reason reason = null;
-        if (cluster.halted()) {
+        if (cluster.halted() || cluster.failures().blocksScheduling()) {
             reason = Reason.SCHEDULING_HALTED;
         } else if (!prepared()) {
             reason = Reason.NOT_PREPARED;

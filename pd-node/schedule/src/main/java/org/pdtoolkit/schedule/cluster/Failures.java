@@ -24,6 +24,9 @@ public final class Failures {
 
         /** Called when a record is found to be invalid, and again only if the reason changes. */
         default void onInvalidRecord(InvalidRecord record) {}
+
+        /** Called when a record is no longer marked invalid. */
+        default void onCorrected(InvalidRecord record) {}
     }
 
     /**
@@ -60,9 +63,14 @@ public final class Failures {
             task.run();
             return true;
         } catch (RuntimeException | StackOverflowError e) {
-            listener.onFailure(source, e);
+            report(source, e);
             return false;
         }
+    }
+
+    /** Reports an unchecked exception that the caller has caught. */
+    public void report(String source, Throwable cause) {
+        listener.onFailure(source, cause);
     }
 
     /** Marks a record as invalid until it is overwritten or deleted. Scheduling continues. */
@@ -90,7 +98,10 @@ public final class Failures {
     /** Removes the mark from a record that was overwritten or deleted. */
     public void corrected(String path) {
         InvalidRecord before = invalid.remove(path);
-        blocking -= before != null && before.blocksScheduling() ? 1 : 0;
+        if (before != null) {
+            blocking -= before.blocksScheduling() ? 1 : 0;
+            listener.onCorrected(before);
+        }
     }
 
     public boolean isInvalid(String path) {

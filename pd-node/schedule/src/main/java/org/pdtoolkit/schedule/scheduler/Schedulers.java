@@ -295,10 +295,15 @@ public final class Schedulers {
         List<Turn> turns = new ArrayList<>(running.values());
         turns.sort(URGENT_FIRST);
         for (Turn turn : turns) {
-            List<Operator> found = turn.tick(trail);
-            if (!found.isEmpty()) {
-                operators.offer(found);
-                turn.offered(found);
+            try {
+                List<Operator> found = turn.tick(trail);
+                if (!found.isEmpty()) {
+                    operators.offer(found);
+                    turn.offered(found);
+                }
+            } catch (RuntimeException | StackOverflowError e) {
+                turn.failed();
+                cluster.failures().report(turn.scheduler.type().text(), e);
             }
         }
     }

@@ -23,6 +23,7 @@ final class Turn {
     /** A round that finds nothing is repeated at once, for regions are picked by chance. */
     private static final int TRIES = 10;
 
+    private static final long RETRY_AFTER_FAILURE_MILLIS = 1_000;
     private static final int RESULTS_KEPT = 10;
     private static final long RESULT_MILLIS = 1_000;
 
@@ -83,6 +84,11 @@ final class Turn {
         if (found.stream().allMatch(operator -> operator.status().ended())) {
             nextAt = Math.max(nextAt, cluster.now() + Scheduler.INTERVAL_MIN_MILLIS);
         }
+    }
+
+    /** Delays the next round after one that threw an exception. */
+    void failed() {
+        nextAt = cluster.now() + RETRY_AFTER_FAILURE_MILLIS;
     }
 
     private Status obstacle() {

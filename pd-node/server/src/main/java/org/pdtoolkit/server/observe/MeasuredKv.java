@@ -47,6 +47,11 @@ public final class MeasuredKv implements ReplicatedKv {
     }
 
     @Override
+    public ReplicatedKv allowingRequestBytes(int bytesMax) {
+        return new MeasuredKv(kv.allowingRequestBytes(bytesMax), successes, failures);
+    }
+
+    @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
         long begin = System.nanoTime();
         CompletableFuture<OpResult.Txn> answer = kv.txn(txn);

@@ -91,6 +91,11 @@ public final class MetricRegistry {
         return add(name, Type.COUNTER, help, counters::scrape);
     }
 
+    /** Registers counters that are kept elsewhere and read at each scrape. */
+    public MetricRegistry counters(String name, String help, Supplier<Readings> readings) {
+        return add(name, Type.COUNTER, help, (as, out) -> readings.get().scrape(as, out));
+    }
+
     /** Adds durations or sizes; the name of durations ends in {@code _seconds}. */
     public MetricRegistry histogram(String name, String help, Histogram histogram) {
         return add(name, Type.HISTOGRAM, help, (as, out) -> histogram.scrape(as, "", out));

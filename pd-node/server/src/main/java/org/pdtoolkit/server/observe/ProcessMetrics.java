@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.pdtoolkit.server.work.FailureLog;
 
 /** Figures of the process and its Java machine, under the names every dashboard knows. */
 public final class ProcessMetrics {
     private static final Path STATM = Path.of("/proc/self/statm");
     private static final Path STATUS = Path.of("/proc/self/status");
+    private static final String INTERNAL_ERRORS = "pd_internal_errors_total";
     private static final String SWAP = "VmSwap:";
     private static final int PAGE_BYTES = 4096;
     private static final int KIB = 1024;
@@ -68,6 +70,18 @@ public final class ProcessMetrics {
                             ProcessMetrics::swapped);
         }
         java(metrics);
+        metrics.counters(
+                INTERNAL_ERRORS,
+                "Unexpected exceptions that were contained, by component.",
+                ProcessMetrics::internalErrors);
+    }
+
+    private static Readings internalErrors() {
+        Readings readings = new Readings();
+        for (FailureLog.Entry entry : FailureLog.entries()) {
+            readings.put(INTERNAL_ERRORS, Map.of("source", entry.source()), entry.count());
+        }
+        return readings;
     }
 
     private static void java(MetricRegistry metrics) {

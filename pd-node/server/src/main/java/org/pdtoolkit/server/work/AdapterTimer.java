@@ -15,8 +15,6 @@ import org.apache.logging.log4j.Logger;
  * <p>Thread: any.
  */
 public final class AdapterTimer extends ScheduledThreadPoolExecutor implements AutoCloseable {
-    private static final Logger LOG = LogManager.getLogger(AdapterTimer.class);
-
     public AdapterTimer() {
         super(
                 1,
@@ -51,7 +49,7 @@ public final class AdapterTimer extends ScheduledThreadPoolExecutor implements A
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("a task of the adapters' timer failed", e);
+                FailureLog.record("adapter-timer", e);
             }
         };
     }

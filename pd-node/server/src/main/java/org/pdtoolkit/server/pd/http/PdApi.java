@@ -32,6 +32,7 @@ public final class PdApi implements HttpApi.Dispatcher {
     private static final List<String> LOCAL_PREFIXES =
             List.of(
                     V1 + "/admin/log",
+                    V1 + FailureEndpoints.FAILURES,
                     V1 + "/status",
                     V1 + "/health",
                     ElectionPages.PATH,

@@ -1,0 +1,99 @@
+package org.pdtoolkit.placement.cluster;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pdtoolkit.bytes.Bytes;
+
+/**
+ * The writes of one transaction.
+ *
+ * <p>In the journal each write is the path and then the value, both preceded by their length as a
+ * big-endian int32. A value length of -1 is a deletion.
+ *
+ * @param writes value by path; empty deletes
+ */
+record RecordBatch(Map<String, Optional<Bytes>> writes) {
+    static final int WRITES_MAX = 1_024;
+
+    /** Exceeded only by a batch of one record. */
+    static final int BYTES_MAX = 512 << 10;
+
+    private static final int DELETED = -1;
+
+    /** Splits a change into as few batches as the limits allow, at least one. */
+    static List<RecordBatch> split(Map<String, Optional<Bytes>> writes) {
+        List<RecordBatch> batches = new ArrayList<>();
+        Map<String, Optional<Bytes>> batch = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
+            int size = encodedSize(write);
+            if (batch.size() == WRITES_MAX || (bytes > 0 && bytes + size > BYTES_MAX)) {
+                batches.add(new RecordBatch(batch));
+                batch = new LinkedHashMap<>();
+                bytes = 0;
+            }
+            batch.put(write.getKey(), write.getValue());
+            bytes += size;
+        }
+        batches.add(new RecordBatch(batch));
+        return batches;
+    }
+
+    static int encodedSize(Map.Entry<String, Optional<Bytes>> write) {
+        return 2 * Integer.BYTES
+                + Bytes.utf8(write.getKey()).size()
+                + write.getValue().map(Bytes::size).orElse(0);
+    }
+
+    Bytes encode() {
+        ByteBuffer out =
+                ByteBuffer.allocate(
+                        writes.entrySet().stream().mapToInt(RecordBatch::encodedSize).sum());
+        writes.forEach(
+                (path, value) -> {
+                    put(out, Bytes.utf8(path));
+                    value.ifPresentOrElse(present -> put(out, present), () -> out.putInt(DELETED));
+                });
+        return Bytes.wrap(out.array());
+    }
+
+    private static void put(ByteBuffer out, Bytes field) {
+        out.putInt(field.size()).put(field.asByteBuffer());
+    }
+
+    /**
+     * Reads what {@link #encode} wrote.
+     *
+     * @throws IllegalArgumentException the bytes are something else
+     */
+    static RecordBatch decode(Bytes encoded) {
+        ByteBuffer in = encoded.asByteBuffer();
+        Map<String, Optional<Bytes>> writes = new LinkedHashMap<>();
+        try {
+            while (in.hasRemaining()) {
+                String path = field(in, in.getInt()).toUtf8();
+                int length = in.getInt();
+                writes.put(
+                        path,
+                        length == DELETED ? Optional.empty() : Optional.of(field(in, length)));
+            }
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("a batch in the record journal is truncated", e);
+        }
+        return new RecordBatch(writes);
+    }
+
+    private static Bytes field(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] field = new byte[length];
+        in.get(field);
+        return Bytes.wrap(field);
+    }
+}

@@ -1,0 +1,128 @@
+package org.pdtoolkit.placement.cluster;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
+
+/**
+ * Passes each record to the readers of its path, and contains their failures: a record on which a
+ * reader throws is marked invalid and blocks scheduling, and the other records still load.
+ *
+ * <p>Thread: the owner of the cluster.
+ */
+final class RecordReaders {
+    private static final String SOURCE = "records";
+
+    /** A reader that fails on this many single records probably fails on all of them. */
+    private static final int FAILURES_MAX = 100;
+
+    private final List<RecordReader> readers;
+    private final Scheduling scheduling;
+    private final Failures failures;
+
+    /** Paths that a reader has failed on. It gets them again with its next change. */
+    private final Map<RecordReader, Set<String>> unapplied = new HashMap<>();
+
+    RecordReaders(List<RecordReader> readers, Scheduling scheduling) {
+        this.readers = readers;
+        this.scheduling = scheduling;
+        this.failures = scheduling.cluster().failures();
+    }
+
+    /** Returns the keys of all readers. */
+    List<KeyRange> ranges(KeyPath keys) {
+        return readers.stream()
+                .flatMap(reader -> reader.paths().stream())
+                .distinct()
+                .map(
+                        path ->
+                                isPrefix(path)
+                                        ? KeyRange.prefix(keys.of(path))
+                                        : KeyRange.single(keys.of(path)))
+                .toList();
+    }
+
+    /** Returns the records that every cluster has and this one lacks. */
+    Map<String, Optional<Bytes>> missing(Records records) {
+        Map<String, Optional<Bytes>> missing = new TreeMap<>();
+        for (RecordReader reader : readers) {
+            failures.contain(
+                    SOURCE,
+                    () ->
+                            reader.missing(records)
+                                    .forEach((path, it) -> missing.put(path, Optional.of(it))));
+        }
+        return missing;
+    }
+
+    /** Throws what a reader throws that could not load one of these values. */
+    void validate(Map<String, Optional<Bytes>> writes) {
+        for (RecordReader reader : readers) {
+            for (String path : pathsOf(reader, writes.keySet())) {
+                writes.get(path).ifPresent(value -> reader.validate(path, value));
+            }
+        }
+    }
+
+    /** Applies changed records to the state of scheduling. */
+    void apply(Set<String> changed, Records records) {
+        changed.forEach(failures::corrected);
+        for (RecordReader reader : readers) {
+            Set<String> paths = pathsOf(reader, changed);
+            if (paths.isEmpty()) {
+                continue;
+            }
+            Set<String> retried = unapplied.getOrDefault(reader, Set.of());
+            unapplied.remove(reader);
+            retried.forEach(failures::corrected);
+            paths.addAll(retried);
+            if (!failures.contain(SOURCE, () -> reader.read(paths, records, scheduling))) {
+                applySingly(reader, paths, records);
+            }
+        }
+    }
+
+    private void applySingly(RecordReader reader, Set<String> paths, Records records) {
+        Set<String> failed = new TreeSet<>();
+        for (String path : paths) {
+            if (failed.size() >= FAILURES_MAX) {
+                failed.add(path);
+                continue;
+            }
+            try {
+                reader.read(Set.of(path), records, scheduling);
+            } catch (RuntimeException | StackOverflowError e) {
+                failed.add(path);
+                failures.blockingRecord(path, e.toString());
+            }
+        }
+        unapplied.put(reader, failed);
+    }
+
+    private static Set<String> pathsOf(RecordReader reader, Set<String> paths) {
+        Set<String> found = new TreeSet<>();
+        for (String own : reader.paths()) {
+            for (String path : paths) {
+                if (isPrefix(own) ? path.startsWith(own) : path.equals(own)) {
+                    found.add(path);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean isPrefix(String path) {
+        return path.endsWith("/");
+    }
+}

@@ -1,0 +1,209 @@
+package org.pdtoolkit.placement.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.keys.KeyPath;
+
+/**
+ * Writes changes of records atomically, in transactions that are small enough not to delay lease
+ * renewals and timestamps.
+ *
+ * <p>A change of one {@link RecordBatch} is one transaction. A larger one goes through a journal:
+ * its batches are staged, a commit key is written, and then each batch is applied and removed from
+ * the journal in one transaction. A leader that finds the commit key finishes the change; without
+ * it, the leader discards the journal.
+ *
+ * <p>A transaction that timed out may still be applied later. Every transaction therefore requires
+ * the revision of a fence key, which {@link #fence} changes.
+ *
+ * <p>Thread: the owner of the cluster. One call at a time; callbacks get null or the failure.
+ */
+final class RecordWriter {
+    /** Operations per inner transaction: half of the store's limit, the rest is for the groups. */
+    private static final int GROUP_SIZE = 64;
+
+    private final OwnedKv kv;
+    private final KeyPath keys;
+    private final Term term;
+
+    private long fenceRevision;
+
+    /**
+     * What an interrupted change has left in the store.
+     *
+     * @param batches to be applied; none if the change was not committed
+     */
+    record Journal(boolean exists, List<Staged> batches) {}
+
+    /** A batch and the key at which it is staged. */
+    record Staged(Bytes key, RecordBatch batch) {}
+
+    RecordWriter(OwnedKv kv, KeyPath keys, Term term) {
+        this.kv = kv;
+        this.keys = keys;
+        this.term = term;
+    }
+
+    /** Returns the keys that {@link #open} needs. */
+    KeyRange ownKeys() {
+        return KeyRange.prefix(keys.recordWriter());
+    }
+
+    /**
+     * Reads the fence and the journal.
+     *
+     * @param pairs everything in {@link #ownKeys}
+     * @param damaged gets the failure if a batch cannot be decoded; the journal is then discarded
+     */
+    Journal open(List<KeyValue> pairs, Consumer<RuntimeException> damaged) {
+        List<KeyValue> staged = new ArrayList<>();
+        boolean committed = false;
+        fenceRevision = 0;
+        for (KeyValue pair : pairs) {
+            if (pair.key().equals(keys.recordFence())) {
+                fenceRevision = pair.modRevision();
+            } else if (pair.key().equals(keys.journalCommit())) {
+                committed = true;
+            } else if (KeyRange.prefix(keys.journal()).contains(pair.key())) {
+                staged.add(pair);
+            }
+        }
+        if (!committed) {
+            return new Journal(!staged.isEmpty(), List.of());
+        }
+        try {
+            return new Journal(
+                    true,
+                    staged.stream()
+                            .map(pair -> new Staged(pair.key(), RecordBatch.decode(pair.value())))
+                            .toList());
+        } catch (IllegalArgumentException e) {
+            damaged.accept(e);
+            return new Journal(true, List.of());
+        }
+    }
+
+    /** Finishes or discards an interrupted change. */
+    void recover(Journal journal, Consumer<PlacementException> done) {
+        run(journal.exists() ? applying(journal.batches()) : List.of(), 0, done);
+    }
+
+    /** Writes all of a change or, after {@link #recover} at the latest, none of it. */
+    void write(Map<String, Optional<Bytes>> writes, Consumer<PlacementException> done) {
+        List<RecordBatch> batches = RecordBatch.split(writes);
+        if (batches.size() == 1) {
+            run(List.of(grouped(ops(writes))), 0, done);
+            return;
+        }
+        List<Staged> staged = new ArrayList<>();
+        List<List<Op>> steps = new ArrayList<>();
+        for (RecordBatch batch : batches) {
+            Bytes key = keys.journalBatch(staged.size());
+            staged.add(new Staged(key, batch));
+            steps.add(List.of(Op.Put.of(key, batch.encode())));
+        }
+        steps.add(List.of(Op.Put.of(keys.journalCommit(), Bytes.EMPTY)));
+        steps.addAll(applying(staged));
+        run(steps, 0, done);
+    }
+
+    private List<List<Op>> applying(List<Staged> batches) {
+        List<List<Op>> steps = new ArrayList<>();
+        for (Staged staged : batches) {
+            List<Op> ops = ops(staged.batch().writes());
+            ops.add(Op.Delete.of(staged.key()));
+            steps.add(grouped(ops));
+        }
+        steps.add(List.of(new Op.Delete(KeyRange.prefix(keys.journal()), false)));
+        return steps;
+    }
+
+    /** Returns the puts and deletes for records. */
+    List<Op> ops(Map<String, Optional<Bytes>> writes) {
+        List<Op> ops = new ArrayList<>();
+        writes.forEach(
+                (path, value) -> {
+                    Bytes key = keys.of(path);
+                    ops.add(value.isPresent() ? Op.Put.of(key, value.get()) : Op.Delete.of(key));
+                });
+        return ops;
+    }
+
+    /** The store limits how many operations stand side by side, so many go into inner ones. */
+    private static List<Op> grouped(List<Op> ops) {
+        if (ops.size() <= GROUP_SIZE) {
+            return ops;
+        }
+        List<Op> groups = new ArrayList<>();
+        for (int from = 0; from < ops.size(); from += GROUP_SIZE) {
+            int until = Math.min(from + GROUP_SIZE, ops.size());
+            groups.add(Op.Txn.when(List.of(), ops.subList(from, until)));
+        }
+        return groups;
+    }
+
+    private void run(List<List<Op>> steps, int index, Consumer<PlacementException> done) {
+        if (index == steps.size()) {
+            done.accept(null);
+            return;
+        }
+        kv.txn(
+                guard(),
+                steps.get(index),
+                List.of(),
+                (result, error) -> {
+                    if (error != null) {
+                        String text = "writing the cluster's records: " + error.getMessage();
+                        done.accept(new PlacementException(PlacementError.STORE, text, error));
+                    } else if (!result.succeeded()) {
+                        done.accept(steppedDown());
+                    } else {
+                        run(steps, index + 1, done);
+                    }
+                });
+    }
+
+    /**
+     * Makes sure that no earlier transaction takes effect from now on, and that this member has
+     * applied those that did. {@link #open} must follow.
+     *
+     * @param done gets whether that succeeded
+     */
+    void fence(Consumer<Boolean> done) {
+        kv.txn(
+                guard(),
+                List.of(Op.Put.of(keys.recordFence(), Bytes.EMPTY)),
+                List.of(Op.Range.of(keys.recordFence())),
+                (result, error) ->
+                        done.accept(error == null && (result.succeeded() || fenceMoved(result))));
+    }
+
+    /** An earlier attempt that timed out may have moved the fence. */
+    private boolean fenceMoved(OpResult.Txn result) {
+        KeyValue fence = ((OpResult.Range) result.responses().get(0)).first();
+        return (fence == null ? 0 : fence.modRevision()) != fenceRevision;
+    }
+
+    private List<Compare> guard() {
+        List<Compare> guard = new ArrayList<>(term.guard());
+        guard.add(Compare.modRevision(keys.recordFence(), fenceRevision));
+        return guard;
+    }
+
+    static PlacementException steppedDown() {
+        return new PlacementException(PlacementError.NOT_LEADER_ANYMORE, "stepped down meanwhile");
+    }
+}
