@@ -282,7 +282,9 @@ final class ClusterPart implements Part {
 
     @Override
     public List<Pages> pages() {
-        return List.of(new ReplicationPages(placement, replication), new FailureEndpoints(placement, cluster));
+        return List.of(
+                new ReplicationPages(placement, replication),
+                new FailureEndpoints(placement, cluster));
     }
 
     @Override

@@ -93,7 +93,12 @@ public final class KvService implements EtcdKv {
         this.requestBytesMax = context.options().requestBytesMax();
     }
 
-    private KvService(KvService other, Identity client, boolean waitsForLeader, long term, int requestBytesMax) {
+    private KvService(
+            KvService other,
+            Identity client,
+            boolean waitsForLeader,
+            long term,
+            int requestBytesMax) {
         this.context = other.context;
         this.consensus = other.consensus;
         this.apply = other.apply;
@@ -126,7 +131,8 @@ public final class KvService implements EtcdKv {
 
     @Override
     public KvService allowingRequestBytes(int bytesMax) {
-        return new KvService(this, client, waitsForLeader, term, Math.max(bytesMax, requestBytesMax));
+        return new KvService(
+                this, client, waitsForLeader, term, Math.max(bytesMax, requestBytesMax));
     }
 
     /** Sets what clients' requests must fit into. To be called once, before the node starts. */

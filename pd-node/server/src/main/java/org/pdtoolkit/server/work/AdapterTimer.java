@@ -3,8 +3,6 @@ package org.pdtoolkit.server.work;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 
 /**
  * The timer of everything that talks to clients: retries, waits, renewals. Its thread owns no

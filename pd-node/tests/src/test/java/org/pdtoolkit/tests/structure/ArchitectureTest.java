@@ -91,9 +91,9 @@ class ArchitectureTest {
             server.pd.replication  | pd.cluster rest
             server.pd.metrics      | observe pd.replication
             server.pd.settings     | config errors pd.cluster rest
-            server.pd.resource     | errors pd.settings rest
+            server.pd.resource     | errors pd.settings rest work
             server.pd.keyspace     | errors pd.cluster rest work
-            server.pd.gc           | errors pd.keyspace rest
+            server.pd.gc           | errors pd.keyspace rest work
             server.pd.grpc         | errors grpc observe port tls work
             server.pd.grpc         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
             server.pd.http         | errors observe port rest tls work pd.access pd.settings

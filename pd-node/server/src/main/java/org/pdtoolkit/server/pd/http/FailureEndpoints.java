@@ -104,6 +104,8 @@ public final class FailureEndpoints implements Pages {
                             "'%s' cannot be deleted; correct it as 'pdctl doctor' describes"
                                     .formatted(path)));
         }
-        return new Change.Writes().delete(path).answer(Replies.message(200, "The record is deleted."));
+        return new Change.Writes()
+                .delete(path)
+                .answer(Replies.message(200, "The record is deleted."));
     }
 }
