@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class EvictSlowStore implements Scheduler {
     private final Operators operators;
     private final LeaderEviction eviction;
     private final SlowNetworks networks;
+    private final EvictionState state = new EvictionState(this::mark);
 
     /** 0: none. */
     private long evicted;
@@ -53,19 +55,19 @@ final class EvictSlowStore implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        List<Long> slow = Values.ids(config.get(EVICTED));
-        evicted = slow.isEmpty() ? 0 : slow.get(0);
-        networks =
-                new SlowNetworks(
-                        cluster,
-                        Values.ids(config.get(NETWORK_PAUSED)),
-                        Values.ids(config.get(NETWORK_EVICTED)));
+        networks = new SlowNetworks(cluster);
         become(config);
     }
 
-    /** Which stores are slow was read at the start; since then this scheduler knows best. */
     @Override
     public void become(Map<String, Object> config) {
+        state.restore(
+                () -> {
+                    evicted = Values.firstId(config.get(EVICTED));
+                    networks.restore(
+                            Values.ids(config.get(NETWORK_PAUSED)),
+                            Values.ids(config.get(NETWORK_EVICTED)));
+                });
         Long seconds = Values.whole(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? RECOVERY_SECONDS : seconds;
         watchNetworks = Boolean.TRUE.equals(config.get(NETWORK));
@@ -79,6 +81,7 @@ final class EvictSlowStore implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
+        state.beginRound();
         if (watchNetworks) {
             networks.look(recoverySeconds * 1_000);
         } else {
@@ -109,7 +112,7 @@ final class EvictSlowStore implements Scheduler {
         if (store == null || store.removed()) {
             return true;
         }
-        if (store.stats().slowScore() > FINE) {
+        if (!EvictionState.reported(store) || store.stats().slowScore() > FINE) {
             fineSince = NEVER;
             return false;
         }
@@ -130,6 +133,18 @@ final class EvictSlowStore implements Scheduler {
     private void mark() {
         TreeSet<Long> marked = evictedStores();
         cluster.stores().all().forEach(store -> store.evictedAsSlow(marked.contains(store.id())));
+        networks.mark();
+    }
+
+    @Override
+    public List<Eviction> evictions() {
+        List<Eviction> all = new ArrayList<>();
+        if (evicted != 0) {
+            all.add(new Eviction(evicted, "slow disk"));
+        }
+        networks.paused().forEach(id -> all.add(new Eviction(id, "slow network, no new leaders")));
+        networks.evicted().forEach(id -> all.add(new Eviction(id, "slow network")));
+        return all;
     }
 
     @Override
@@ -187,8 +202,7 @@ final class EvictSlowStore implements Scheduler {
 
     @Override
     public void start() {
-        networks.start();
-        mark();
+        state.start();
     }
 
     @Override

@@ -18,13 +18,13 @@ import org.pdtoolkit.schedule.store.Store;
 final class EvictSlowTrend implements Scheduler {
     private static final int STORES_MIN = 3;
     private static final long RECOVERY_SECONDS_MAX = Long.MAX_VALUE / 1_000;
-    private static final long NEVER = Long.MIN_VALUE;
     private static final String RECOVERY = "recovery-duration";
     private static final String EVICTED = "evict-by-trend-stores";
 
     private final Cluster cluster;
     private final Operators operators;
     private final LeaderEviction eviction;
+    private final EvictionState state = new EvictionState(this::mark);
 
     /** May be slow: this waits for the next heartbeats of the others; 0: none. */
     private long suspect;
@@ -32,8 +32,8 @@ final class EvictSlowTrend implements Scheduler {
     /** 0: none. */
     private long evicted;
 
-    /** When the suspect, or else the evicted store, drew attention. */
-    private long seenAt = NEVER;
+    /** When the suspect, or else the evicted store, was detected or restored. */
+    private long seenAt;
 
     private long recoverySeconds;
 
@@ -41,14 +41,16 @@ final class EvictSlowTrend implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        List<Long> slow = Values.ids(config.get(EVICTED));
-        evicted = slow.isEmpty() ? 0 : slow.get(0);
         become(config);
     }
 
-    /** Which store is slow was read at the start; since then this scheduler knows best. */
     @Override
     public void become(Map<String, Object> config) {
+        state.restore(
+                () -> {
+                    evicted = Values.firstId(config.get(EVICTED));
+                    seenAt = cluster.now();
+                });
         Long seconds = Values.whole(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? EvictSlowStore.RECOVERY_SECONDS : seconds;
     }
@@ -60,6 +62,7 @@ final class EvictSlowTrend implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
+        state.beginRound();
         if (evicted == 0) {
             poll();
         } else if (recovered(cluster.stores().get(evicted))) {
@@ -140,8 +143,8 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     private boolean recovered(Store store) {
-        boolean longAgo = seenAt == NEVER || cluster.now() - seenAt >= recoverySeconds * 1_000;
-        return store == null || store.removed() || (longAgo && keepsUp(store));
+        boolean longAgo = cluster.now() - seenAt >= recoverySeconds * 1_000;
+        return store == null || store.removed() || (longAgo && EvictionState.reported(store) && keepsUp(store));
     }
 
     private void mark() {
@@ -182,8 +185,13 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
+    public List<Eviction> evictions() {
+        return evicted == 0 ? List.of() : List.of(new Eviction(evicted, "rising latency"));
+    }
+
+    @Override
     public void start() {
-        mark();
+        state.start();
     }
 
     @Override

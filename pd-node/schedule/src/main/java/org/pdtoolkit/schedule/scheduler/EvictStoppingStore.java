@@ -21,6 +21,7 @@ final class EvictStoppingStore implements Scheduler {
     private final Cluster cluster;
     private final Operators operators;
     private final LeaderEviction eviction;
+    private final EvictionState state = new EvictionState(this::mark);
 
     /** 0: none. */
     private long evicted;
@@ -31,14 +32,12 @@ final class EvictStoppingStore implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        List<Long> stopping = Values.ids(config.get(EVICTED));
-        evicted = stopping.isEmpty() ? 0 : stopping.get(0);
         become(config);
     }
 
-    /** Which store is stopping was read at the start; since then this scheduler knows best. */
     @Override
     public void become(Map<String, Object> config) {
+        state.restore(() -> evicted = Values.firstId(config.get(EVICTED)));
         batch = (int) Values.stored(config, BATCH, EvictLeader.BATCH);
     }
 
@@ -49,6 +48,7 @@ final class EvictStoppingStore implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
+        state.beginRound();
         if (evicted == 0) {
             List<Store> stopping =
                     cluster.stores().all().stream()
@@ -57,7 +57,7 @@ final class EvictStoppingStore implements Scheduler {
             evicted = stopping.size() == 1 ? stopping.get(0).id() : 0;
         } else {
             Store store = cluster.stores().get(evicted);
-            boolean back = store == null || store.removed() || !store.stats().stopping();
+            boolean back = store == null || store.removed() || (EvictionState.reported(store) && !store.stats().stopping());
             evicted = back ? 0 : evicted;
         }
         mark();
@@ -103,8 +103,13 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
+    public List<Eviction> evictions() {
+        return evicted == 0 ? List.of() : List.of(new Eviction(evicted, "shutting down"));
+    }
+
+    @Override
     public void start() {
-        mark();
+        state.start();
     }
 
     @Override

@@ -59,6 +59,18 @@ public interface Scheduler {
         return Map.of();
     }
 
+    /**
+     * A store that a scheduler keeps free of leaders on its own judgement.
+     *
+     * @param cause for the log, such as "slow disk"
+     */
+    record Eviction(long storeId, String cause) {}
+
+    /** Returns the current evictions. They are part of {@link #config()}. */
+    default List<Eviction> evictions() {
+        return List.of();
+    }
+
     /** All that has to be kept over a change of the leader. */
     Map<String, Object> config();
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -46,18 +47,28 @@ final class SlowNetworks {
 
     private final Cluster cluster;
     private final TreeMap<Long, Slow> slow = new TreeMap<>(Long::compareUnsigned);
-    private final List<Long> paused;
-    private final List<Long> evicted;
+    private final List<Long> paused = new ArrayList<>();
+    private final List<Long> evicted = new ArrayList<>();
+
+    /** The stores on which {@link #mark} has paused incoming leaders. */
+    private List<Store> marked = List.of();
+
+    SlowNetworks(Cluster cluster) {
+        this.cluster = cluster;
+    }
 
     /**
-     * @param paused stores that were found earlier
-     * @param evicted those of them whose leaders leave
+     * Replaces the state with the stored one.
+     *
+     * @param storedPaused stores that get no leaders
+     * @param storedEvicted those of them whose leaders are evicted
      */
-    SlowNetworks(Cluster cluster, List<Long> paused, List<Long> evicted) {
-        this.cluster = cluster;
-        this.paused = new ArrayList<>(paused);
-        this.evicted = new ArrayList<>(evicted);
+    void restore(List<Long> storedPaused, List<Long> storedEvicted) {
+        forgetAll();
+        paused.addAll(storedPaused);
+        evicted.addAll(storedEvicted);
         paused.forEach(id -> slow.put(id, new Slow()));
+        evicted.forEach(id -> slow.put(id, new Slow()));
     }
 
     List<Long> paused() {
@@ -68,17 +79,11 @@ final class SlowNetworks {
         return List.copyOf(evicted);
     }
 
-    void start() {
-        paused.forEach(id -> pause(id, true));
-    }
-
-    private void pause(long storeId, boolean pause) {
-        Store store = cluster.stores().get(storeId);
-        if (store != null && pause) {
-            store.pauseLeaderIn();
-        } else if (store != null) {
-            store.resumeLeaderIn();
-        }
+    /** Pauses incoming leaders on the stores in {@link #paused()} and resumes them on the rest. */
+    void mark() {
+        marked.forEach(Store::resumeLeaderIn);
+        marked = paused.stream().map(cluster.stores()::get).filter(Objects::nonNull).toList();
+        marked.forEach(Store::pauseLeaderIn);
     }
 
     /**
@@ -89,22 +94,17 @@ final class SlowNetworks {
     void look(long recoveryMillis) {
         Set.copyOf(slow.keySet()).forEach(id -> follow(id, recoveryMillis));
         if (paused.isEmpty() && !slow.isEmpty()) {
-            pauseNow(slow.firstKey());
+            paused.add(slow.firstKey());
         }
         Map<Long, Set<Long>> broken = brokenWays();
         for (Store store : cluster.stores().all()) {
             if (broken.containsKey(store.id()) && toBlame(store, broken.get(store.id()))) {
                 slow.put(store.id(), new Slow());
                 if (paused.isEmpty()) {
-                    pauseNow(store.id());
+                    paused.add(store.id());
                 }
             }
         }
-    }
-
-    private void pauseNow(long storeId) {
-        paused.add(storeId);
-        pause(storeId, true);
     }
 
     private void follow(long storeId, long recoveryMillis) {
@@ -121,7 +121,7 @@ final class SlowNetworks {
             state.lastHeartbeat = store.lastHeartbeat();
             state.hopeless = average >= HOPELESS ? state.hopeless + 1 : 0;
         }
-        if (average > EvictSlowStore.FINE) {
+        if (!EvictionState.reported(store) || average > EvictSlowStore.FINE) {
             state.fineSince = NEVER;
         } else if (state.fineSince == NEVER) {
             state.fineSince = cluster.now();
@@ -142,10 +142,8 @@ final class SlowNetworks {
 
     private void forget(long storeId) {
         slow.remove(storeId);
-        evicted.remove(storeId);
-        if (paused.remove(storeId)) {
-            pause(storeId, false);
-        }
+        evicted.removeIf(id -> id == storeId);
+        paused.removeIf(id -> id == storeId);
     }
 
     /** Scores of the ways to all stores that are not known to be slow. */

@@ -64,6 +64,12 @@ final class Values {
         return ids;
     }
 
+    /** Returns the first id of a list, or 0 if there is none. */
+    static long firstId(Object plain) {
+        List<Long> ids = ids(plain);
+        return ids.isEmpty() ? 0 : ids.get(0);
+    }
+
     /** Stores and their ranges, by the ids as texts. */
     static Map<String, Object> plain(Map<Long, List<KeySpan>> stores) {
         Map<String, Object> plain = new TreeMap<>();

@@ -20,6 +20,7 @@ public final class SchedulerRecords implements RecordReader {
     /** Prefix of what schedulers keep, JSON, by their names. */
     private static final String CONFIGS = "scheduler_config/";
 
+    private final EvictionLog evictions = new EvictionLog();
     private List<String> told = List.of();
 
     @Override
@@ -36,6 +37,7 @@ public final class SchedulerRecords implements RecordReader {
             problems.forEach(problem -> LOG.warn("a scheduler does not run: {}", problem));
             told = problems;
         }
+        evictions.update(into.schedulers());
     }
 
     private static Map<String, Map<String, Object>> configs(Records records) {
