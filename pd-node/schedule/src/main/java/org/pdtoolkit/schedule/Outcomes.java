@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule;
 
 import org.pdtoolkit.schedule.checker.RegionCheck;
 import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.operator.MergeRegion;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorEvent;
 import org.pdtoolkit.schedule.operator.OperatorWatch;
@@ -19,6 +20,9 @@ record Outcomes(RegionCheck check) implements OperatorWatch {
 
     @Override
     public void finished(Operator operator, Step step, long millis) {
+        if (step instanceof MergeRegion) {
+            check.merged(operator.regionId());
+        }
         if (step instanceof SwitchWitnesses switched
                 && switched.peers().stream().anyMatch(peer -> !peer.witness())) {
             check.becameFullPeer(operator.regionId());

@@ -1,8 +1,6 @@
 package org.pdtoolkit.schedule.checker;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Neighbours;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -35,32 +33,17 @@ final class MergeChecker {
     private final Cluster cluster;
     private final long startedAt;
 
-    /** When regions were split, the oldest first. */
-    private final Map<Long, Long> splits = new LinkedHashMap<>();
+    private final RecentRegions splits;
 
     MergeChecker(Cluster cluster) {
         this.cluster = cluster;
         startedAt = cluster.now();
+        splits = new RecentRegions(cluster, () -> cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL));
     }
 
     /** The region is one part of a split. */
     void split(long regionId) {
-        long interval = cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL);
-        while (!splits.isEmpty()) {
-            Map.Entry<Long, Long> oldest = splits.entrySet().iterator().next();
-            if (cluster.now() - oldest.getValue() < interval) {
-                break;
-            }
-            splits.remove(oldest.getKey());
-        }
-        splits.remove(regionId);
-        splits.put(regionId, cluster.now());
-    }
-
-    private boolean recentlySplit(long regionId) {
-        Long at = splits.get(regionId);
-        long interval = cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL);
-        return at != null && cluster.now() - at < interval;
+        splits.add(regionId);
     }
 
     /** The two operators of a merge; none when the region stays as it is. */
@@ -107,7 +90,7 @@ final class MergeChecker {
         if (cluster.now() - startedAt < interval) {
             return Reason.RECENTLY_STARTED;
         }
-        if (recentlySplit(region.id())) {
+        if (splits.contains(region.id())) {
             return Reason.REGION_RECENTLY_SPLIT;
         }
         if (region.leader() == null) {
@@ -147,7 +130,7 @@ final class MergeChecker {
             return null;
         }
         Reason reason = null;
-        if (recentlySplit(neighbour.id())) {
+        if (splits.contains(neighbour.id())) {
             reason = Reason.REGION_RECENTLY_SPLIT;
         } else if (!Neighbours.mayMerge(cluster, region, neighbour)) {
             reason = Reason.REGION_BORDER;

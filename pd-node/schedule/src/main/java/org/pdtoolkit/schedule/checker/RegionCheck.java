@@ -31,6 +31,12 @@ import org.pdtoolkit.schedule.store.Store;
 public final class RegionCheck {
     private static final String SCHEDULE = "schedule";
 
+    /**
+     * A leader reports a merge as soon as it has applied it. Until the followers have too, TiKV
+     * refuses the region as the source or the target of another merge.
+     */
+    static final long MERGE_SETTLE_MILLIS = 1_000;
+
     private final Cluster cluster;
     private final ToIntFunction<Kind> running;
     private final PendingRegions pending;
@@ -43,6 +49,7 @@ public final class RegionCheck {
     private final ReplicaChecker replicas;
     private final AffinityChecker affinity;
     private final MergeChecker merges;
+    private final RecentRegions merged;
 
     /** Until when checkers are paused. */
     private final Map<Checker, Long> pauses = new EnumMap<>(Checker.class);
@@ -68,6 +75,7 @@ public final class RegionCheck {
         replicas = new ReplicaChecker(cluster, pending, onItsWay);
         affinity = new AffinityChecker(cluster, onItsWay);
         merges = new MergeChecker(cluster);
+        merged = new RecentRegions(cluster, () -> MERGE_SETTLE_MILLIS);
         fine.refresh();
     }
 
@@ -203,7 +211,7 @@ public final class RegionCheck {
             pass(AffinityChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             return List.of();
         }
-        List<Operator> found = affinity.check(region, trail);
+        List<Operator> found = ifSettled(AffinityChecker.NAME, affinity.check(region, trail), trail);
         trail.looked(AffinityChecker.NAME, !found.isEmpty());
         return found;
     }
@@ -216,8 +224,19 @@ public final class RegionCheck {
         if (isPaused(Checker.MERGE, region, trail)) {
             return List.of();
         }
-        List<Operator> found = merges.check(region, trail);
+        List<Operator> found = ifSettled(MergeChecker.NAME, merges.check(region, trail), trail);
         trail.looked(MergeChecker.NAME, !found.isEmpty());
+        return found;
+    }
+
+    /** Drops a merge whose source or target has just absorbed another region. */
+    private List<Operator> ifSettled(String checker, List<Operator> found, Trail trail) {
+        for (Operator operator : found) {
+            if (operator.partner() != null && merged.contains(operator.regionId())) {
+                trail.passedOver(checker, Reason.REGION_RECENTLY_MERGED, operator.regionId(), 0);
+                return List.of();
+            }
+        }
         return found;
     }
 
@@ -254,6 +273,11 @@ public final class RegionCheck {
     /** Stores ask for new regions: none of the parts of a split is merged for a while. */
     public void split(List<Long> regionIds) {
         regionIds.forEach(merges::split);
+    }
+
+    /** Records that the region has absorbed a neighbour. */
+    public void merged(long regionId) {
+        merged.add(regionId);
     }
 
     /** A store was asked to split the region and has not done it in time. */

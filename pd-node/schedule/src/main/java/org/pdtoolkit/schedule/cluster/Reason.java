@@ -41,6 +41,7 @@ public enum Reason {
     /** Its replicas are as the rules ask. */
     REGION_FITS("RegionFitsRules"),
     REGION_RECENTLY_SPLIT("RegionRecentlySplit"),
+    REGION_RECENTLY_MERGED("RegionRecentlyMerged"),
     /** Its store was asked to split it and did not. */
     REGION_NOT_SPLIT("RegionNotSplit"),
     REGION_TOO_LARGE("RegionTooLargeToMerge"),

@@ -52,6 +52,9 @@ public record Command(Region region, Action action) {
         }
     }
 
+    /** Keeps the store from splitting the region by size or load: pdpb.ChangeSplit. */
+    public record DisableAutoSplit() implements Action {}
+
     /** Makes the peers witnesses, or full peers again, as each of them says. */
     public record SwitchWitnesses(List<Peer> peers) implements Action {
         public SwitchWitnesses {

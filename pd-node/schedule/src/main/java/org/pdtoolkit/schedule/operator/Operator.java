@@ -348,6 +348,20 @@ public final class Operator {
         return steps.get(currentStep);
     }
 
+    /**
+     * Returns whether the region is the source of this merge and has applied PrepareMerge, which
+     * raises both parts of its epoch by one. TiKV then either commits the merge or rolls it back,
+     * and a rollback raises the version again.
+     */
+    boolean mergePrepared(Region region) {
+        return status == Status.STARTED
+                && steps.get(currentStep) instanceof MergeRegion merge
+                && !merge.passive()
+                && region.span().equals(merge.source().span())
+                && region.epoch().version() == epoch.version() + 1
+                && region.epoch().confVer() == epoch.confVer() + confVerGrowth(region) + 1;
+    }
+
     /** By how much the steps up to the current one have raised the region's conf_ver. */
     long confVerGrowth(Region region) {
         int until = Math.min(currentStep + 1, steps.size());

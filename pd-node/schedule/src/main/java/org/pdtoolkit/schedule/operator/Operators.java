@@ -197,7 +197,9 @@ public final class Operators {
             if (region == null) {
                 watch.happened(operator, OperatorEvent.DISAPPEAR);
                 cancel(operator, CancelReason.REGION_NOT_FOUND);
-            } else if (operator.partner() != null && isOlder(operator, region)) {
+            } else if (operator.partner() != null
+                    && isOlder(operator, region)
+                    && !operator.mergePrepared(region)) {
                 // The keys of the region have changed: the merge would be another one.
                 watch.happened(operator, OperatorEvent.DISAPPEAR);
                 cancel(operator, CancelReason.EPOCH_NOT_MATCH);
@@ -236,6 +238,9 @@ public final class Operators {
         } else if (operator.status() == Operator.Status.TIMEOUT) {
             watch.happened(operator, OperatorEvent.PROMOTE_TIMEOUT);
             cancel(operator, CancelReason.TIMEOUT);
+        } else if (operator.mergePrepared(region)) {
+            // The source is about to disappear. Cancelling would offer it to its neighbours.
+            resends.plan(operator, cluster.now());
         } else {
             watch.happened(operator, OperatorEvent.CHECK);
             influence.update(operator, region);
@@ -378,6 +383,13 @@ public final class Operators {
     /** What operators have changed on a store since it last told its load. */
     public StoreInfluence recentInfluence(long storeId) {
         return influence.recent(storeId, cluster.stores(), cluster.now());
+    }
+
+    /** Tells the leader of a region to stop asking for splits by size or load for a while. */
+    public void disableAutoSplit(Region region) {
+        if (region.leader() != null) {
+            commands.add(new Command(region, new Command.DisableAutoSplit()));
+        }
     }
 
     /** What is to be sent now, in this order. */

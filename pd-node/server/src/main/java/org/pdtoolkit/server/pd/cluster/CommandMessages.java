@@ -6,6 +6,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.pdpb.BatchSwitchWitness;
 import org.pdtoolkit.wire.pdpb.ChangePeer;
 import org.pdtoolkit.wire.pdpb.ChangePeerV2;
+import org.pdtoolkit.wire.pdpb.ChangeSplit;
 import org.pdtoolkit.wire.pdpb.Merge;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.SplitRegion;
@@ -40,6 +41,8 @@ public final class CommandMessages {
                     SplitRegion.newBuilder().setPolicyValue(split.policy().ordinal());
             split.keys().forEach(key -> where.addKeys(RegionMessages.bytes(key)));
             message.setSplitRegion(where);
+        } else if (action instanceof Command.DisableAutoSplit) {
+            message.setChangeSplit(ChangeSplit.newBuilder().setAutoSplitEnabled(false));
         } else if (action instanceof Command.SwitchWitnesses witnesses) {
             BatchSwitchWitness.Builder all = BatchSwitchWitness.newBuilder();
             for (Peer peer : witnesses.peers()) {

@@ -163,6 +163,8 @@ public final class SplitCalls implements PdCalls {
             throw new Refusal(ClusterErrors.SPLIT_PAUSED);
         }
         if (reason != SplitReason.ADMIN && state.cluster().affinity().keepsWhole(known)) {
+            // Otherwise the store asks again at each of its split checks.
+            state.operators().disableAutoSplit(known);
             throw new Refusal(ClusterErrors.SPLIT_OF_GROUP);
         }
         return true;

@@ -40,6 +40,7 @@ final class ReasonText {
             case NO_TARGET_REGION -> "no neighbour can take the region in";
             case REGION_AT_RISK -> "it would cost the region its quorum or a replica now";
             case REGION_FITS -> "its replicas are as the placement rules ask";
+            case REGION_RECENTLY_MERGED -> "the region's followers may still be applying a merge";
             case REGION_RECENTLY_SPLIT -> "the region was split less than split-merge-interval ago";
             case REGION_NOT_SPLIT ->
                     "its store has not split it as asked; that is tried again later";

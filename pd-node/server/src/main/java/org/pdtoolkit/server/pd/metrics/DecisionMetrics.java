@@ -140,6 +140,7 @@ final class DecisionMetrics implements Trail {
             case REGION_NO_LEADER -> "no-leader";
             case REGION_UNHEALTHY -> "unhealthy-region";
             case REGION_NOT_REPLICATED -> "abnormal-replica";
+            case REGION_RECENTLY_MERGED -> "recently-merged";
             case REGION_RECENTLY_SPLIT -> "recently-split";
             case REGION_NOT_SPLIT -> "not-split";
             case RECENTLY_STARTED -> "recently-start";

@@ -1,0 +1,49 @@
+package org.pdtoolkit.schedule.checker;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.schedule.cluster.Cluster;
+
+/** Remembers for a while that something happened to a region, in bounded memory. */
+final class RecentRegions {
+    static final int REGIONS_MAX = 262_144;
+
+    private final Cluster cluster;
+    private final LongSupplier keptMillis;
+
+    /** The time of each region's event, the oldest first. */
+    private final Map<Long, Long> times = new LinkedHashMap<>();
+
+    /** The time of the newest event that was dropped for lack of room. */
+    private long droppedAt = Long.MIN_VALUE;
+
+    RecentRegions(Cluster cluster, LongSupplier keptMillis) {
+        this.cluster = cluster;
+        this.keptMillis = keptMillis;
+    }
+
+    void add(long regionId) {
+        times.remove(regionId);
+        times.put(regionId, cluster.now());
+        for (Iterator<Long> oldest = times.values().iterator(); oldest.hasNext(); oldest.remove()) {
+            long at = oldest.next();
+            if (isRecent(at)) {
+                if (times.size() <= REGIONS_MAX) {
+                    return;
+                }
+                droppedAt = at;
+            }
+        }
+    }
+
+    /** Returns true for every region for as long as a dropped event would have counted. */
+    boolean contains(long regionId) {
+        return isRecent(times.getOrDefault(regionId, droppedAt));
+    }
+
+    private boolean isRecent(long at) {
+        return at > cluster.now() - keptMillis.getAsLong();
+    }
+}
