@@ -32,7 +32,13 @@ class MergeSequenceTest {
         RegionIndex regions = cluster.regions();
         scheduling
                 .operators()
-                .add(Orders.mergePair(cluster, regions.get(2), regions.get(3), "merge-region", Kind.MERGE));
+                .add(
+                        Orders.mergePair(
+                                cluster,
+                                regions.get(2),
+                                regions.get(3),
+                                "merge-region",
+                                Kind.MERGE));
         assertEquals(List.of("2 into 3"), mergesWithin(100));
     }
 

@@ -38,7 +38,9 @@ final class MergeChecker {
     MergeChecker(Cluster cluster) {
         this.cluster = cluster;
         startedAt = cluster.now();
-        splits = new RecentRegions(cluster, () -> cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL));
+        splits =
+                new RecentRegions(
+                        cluster, () -> cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL));
     }
 
     /** The region is one part of a split. */

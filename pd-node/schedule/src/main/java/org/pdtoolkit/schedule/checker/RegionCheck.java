@@ -211,7 +211,8 @@ public final class RegionCheck {
             pass(AffinityChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             return List.of();
         }
-        List<Operator> found = ifSettled(AffinityChecker.NAME, affinity.check(region, trail), trail);
+        List<Operator> found =
+                ifSettled(AffinityChecker.NAME, affinity.check(region, trail), trail);
         trail.looked(AffinityChecker.NAME, !found.isEmpty());
         return found;
     }

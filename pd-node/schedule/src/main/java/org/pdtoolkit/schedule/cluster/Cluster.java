@@ -53,6 +53,7 @@ public final class Cluster {
         this.ids = Objects.requireNonNull(ids, "ids");
         this.chance = Objects.requireNonNull(chance, "chance");
         hot = new HotPeers(regions, stores, this::settings, this::now);
+        regions.enableBuckets(false);
     }
 
     public RegionIndex regions() {
@@ -126,6 +127,12 @@ public final class Cluster {
 
     public void regionSizes(RegionSizes changed) {
         regionSizes = changed;
+    }
+
+    /** Applies the configuration that was read from the stores. */
+    public void storeConfig(StoreConfig config) {
+        regionSizes(config.sizes());
+        regions.enableBuckets(config.buckets());
     }
 
     /** Whether nothing may be scheduled: people said so, or lost regions are being recovered. */

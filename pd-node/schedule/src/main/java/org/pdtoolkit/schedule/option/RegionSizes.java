@@ -13,7 +13,7 @@ public record RegionSizes(long maxMib, long splitMib, long maxKeys, long splitKe
     /** How many keys count as a MiB where only a size is set. */
     public static final long KEYS_PER_MIB = 10_000;
 
-    /** TiKV's own defaults. */
+    /** The defaults of TiKV before 8.3, which PD assumes until it has read a store's values. */
     public static final RegionSizes STANDARD = new RegionSizes(144, 96, 1_440_000, 960_000);
 
     /**

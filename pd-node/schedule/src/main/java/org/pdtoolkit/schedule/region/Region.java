@@ -186,7 +186,10 @@ public final class Region {
                 && samePeerIds(pendingPeers, other.pendingPeers);
     }
 
-    /** Whether at most size, load, the term and the time that a peer has been down differ. */
+    /**
+     * Whether at most size, load, the term and the time that a peer has been down differ. A newer
+     * heartbeat {@code other} may omit the buckets, which stores report separately.
+     */
     boolean sameButForLoad(Region other) {
         return sameKeys(other)
                 && epoch().equals(other.epoch())
@@ -194,7 +197,7 @@ public final class Region {
                 && peers.equals(other.peers)
                 && sameLeader(other)
                 && sameTroubles(other)
-                && details().equals(other.details());
+                && details.equals(other.details.inheriting(details));
     }
 
     /** Whether the same peers are down and pending, no matter for how long. */

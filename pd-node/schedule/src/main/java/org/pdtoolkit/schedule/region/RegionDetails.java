@@ -4,7 +4,7 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What only some stores report of their regions: scheduling does not look at it, people do.
+ * Buckets and replication status of a region. Only some stores report them.
  *
  * @param bucketVersion grows when the buckets change; 0 without them
  * @param buckets the keys at which the region is divided, with its first and last one
@@ -18,5 +18,16 @@ public record RegionDetails(
 
     public RegionDetails {
         buckets = List.copyOf(buckets);
+    }
+
+    RegionDetails withBuckets(long version, List<Bytes> keys) {
+        return new RegionDetails(version, keys, replication, replicationId);
+    }
+
+    /** Returns these details with the buckets of {@code known}, unless they have their own. */
+    RegionDetails inheriting(RegionDetails known) {
+        return buckets.isEmpty() && !known.buckets.isEmpty()
+                ? withBuckets(known.bucketVersion, known.buckets)
+                : this;
     }
 }

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.region;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
 
 /**
  * All regions of the cluster, by key, by id and by store. Regions never overlap.
@@ -16,6 +17,7 @@ public final class RegionIndex extends Regions {
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
     private long sizeMib;
     private int reported;
+    private boolean bucketsChanged;
 
     /**
      * What {@link #newerThan} found to overlap a report, for the {@link #put} that follows. The
@@ -58,9 +60,23 @@ public final class RegionIndex extends Regions {
 
     /**
      * The report with the size and keys that are known, if its leader has not measured them yet: it
-     * then says 0, and at least 1 MiB of a region that it found to be empty.
+     * then says 0, and at least 1 MiB of a region that it found to be empty. The known buckets are
+     * kept while buckets are enabled and the region's key range stays the same.
      */
     public Region complete(Region report) {
+        return withKnownSize(bucketsEnabled ? withKnownBuckets(report) : report);
+    }
+
+    private Region withKnownBuckets(Region report) {
+        Region known = get(report.id());
+        if (known == null || !known.sameKeys(report)) {
+            return report;
+        }
+        RegionDetails details = report.details().inheriting(known.details());
+        return details == report.details() ? report : report.toBuilder().details(details).build();
+    }
+
+    private Region withKnownSize(Region report) {
         if (report.flow().sizeMib() != 0) {
             return report;
         }
@@ -84,6 +100,7 @@ public final class RegionIndex extends Regions {
         return known == null
                 || reported(known) != reported(report)
                 || !known.sameButForLoad(report)
+                || known.details().buckets().size() != report.details().buckets().size()
                 || !known.flow().similar(report.flow(), flowUnit);
     }
 
@@ -126,6 +143,32 @@ public final class RegionIndex extends Regions {
         byStart.put(place);
         enterStores(region, place);
         return overlapped;
+    }
+
+    /** See {@link RegionReads#bucketsEnabled()}. */
+    public void enableBuckets(boolean enabled) {
+        bucketsChanged |= enabled != bucketsEnabled;
+        bucketsEnabled = enabled;
+    }
+
+    /**
+     * Replaces the buckets of a cached region.
+     *
+     * @param keys boundaries of the buckets, including the first and the last one
+     */
+    public void putBuckets(Region known, long version, List<Bytes> keys) {
+        put(known.toBuilder().details(known.details().withBuckets(version, keys)).build());
+        bucketsChanged = true;
+    }
+
+    /**
+     * Returns whether buckets have changed since the last call. That happens without a region
+     * heartbeat, so the caller has to publish a new {@link #snapshot()}.
+     */
+    public boolean takeBucketChanges() {
+        boolean changed = bucketsChanged;
+        bucketsChanged = false;
+        return changed;
     }
 
     private List<Region> overlaps(Region region) {
@@ -224,6 +267,8 @@ public final class RegionIndex extends Regions {
      * in a way that makes it visible, such as a volatile field.
      */
     public RegionReads snapshot() {
-        return new Regions(byId.copy(), byStart.copy(), leadership);
+        Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);
+        snapshot.bucketsEnabled = bucketsEnabled;
+        return snapshot;
     }
 }

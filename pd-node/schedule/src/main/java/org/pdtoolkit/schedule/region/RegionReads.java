@@ -44,6 +44,9 @@ public interface RegionReads {
                 && known.sameButForLoad(report);
     }
 
+    /** Whether the stores' configuration enables buckets. Clients get buckets only then. */
+    boolean bucketsEnabled();
+
     /** How many regions hold any key of {@code span}; quick however many they are. */
     int count(KeySpan span);
 

@@ -13,6 +13,8 @@ class Regions implements RegionReads {
     /** Counts the times that this member began to lead. */
     int leadership;
 
+    boolean bucketsEnabled;
+
     Regions() {
         this(new IdMap(), new KeyTree(), 1);
     }
@@ -21,6 +23,11 @@ class Regions implements RegionReads {
         this.byId = byId;
         this.byStart = byStart;
         this.leadership = leadership;
+    }
+
+    @Override
+    public boolean bucketsEnabled() {
+        return bucketsEnabled;
     }
 
     @Override

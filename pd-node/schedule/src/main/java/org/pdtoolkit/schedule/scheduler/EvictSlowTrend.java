@@ -144,7 +144,9 @@ final class EvictSlowTrend implements Scheduler {
 
     private boolean recovered(Store store) {
         boolean longAgo = cluster.now() - seenAt >= recoverySeconds * 1_000;
-        return store == null || store.removed() || (longAgo && EvictionState.reported(store) && keepsUp(store));
+        return store == null
+                || store.removed()
+                || (longAgo && EvictionState.reported(store) && keepsUp(store));
     }
 
     private void mark() {

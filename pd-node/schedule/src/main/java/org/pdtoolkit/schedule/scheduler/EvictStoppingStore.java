@@ -57,7 +57,10 @@ final class EvictStoppingStore implements Scheduler {
             evicted = stopping.size() == 1 ? stopping.get(0).id() : 0;
         } else {
             Store store = cluster.stores().get(evicted);
-            boolean back = store == null || store.removed() || (EvictionState.reported(store) && !store.stats().stopping());
+            boolean back =
+                    store == null
+                            || store.removed()
+                            || (EvictionState.reported(store) && !store.stats().stopping());
             evicted = back ? 0 : evicted;
         }
         mark();

@@ -7,8 +7,8 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * Decides whether the stored evictions of a scheduler or those in memory are current.
  *
  * <p>A new leader starts the default schedulers before it has read their records, so stored
- * evictions apply until the scheduler's first round. From then on memory is ahead of the record, and
- * a change of the scheduler's settings must not bring an older eviction back.
+ * evictions apply until the scheduler's first round. From then on memory is ahead of the record,
+ * and a change of the scheduler's settings must not bring an older eviction back.
  */
 final class EvictionState {
     private final Runnable markStores;

@@ -61,13 +61,12 @@ final class SimStore {
         return Integer.parseInt(address.substring(ADDRESS.length(), address.indexOf(':')));
     }
 
-    /** What the store says of itself when it joins. */
+    /** The store's metadata. It has no status address, because it runs no status server. */
     static Store meta(long id, int number, Map<String, String> labels) {
         Store.Builder store =
                 Store.newBuilder()
                         .setId(id)
                         .setAddress(ADDRESS + number + ":20160")
-                        .setStatusAddress(ADDRESS + number + ":20180")
                         .setVersion(VERSION)
                         .setStartTimestamp(System.currentTimeMillis() / 1_000);
         labels.forEach(

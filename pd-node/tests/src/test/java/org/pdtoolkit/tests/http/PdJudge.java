@@ -66,7 +66,9 @@ final class PdJudge {
         List<String> command = new ArrayList<>(List.of("python3"));
         command.add(SESSIONS.resolve("replay.py").toString());
         command.add("--server");
-        command.add(String.join(" ", NodeProcess.command(List.of("{flags}"))));
+        // Nothing of ours listens at the status addresses of the recorded stores.
+        List<String> flags = List.of("{flags}", "--sync-store-config=false");
+        command.add(String.join(" ", NodeProcess.command(flags)));
         command.add("--port-base");
         command.add(Integer.toString(Ports.free(PORTS)));
         for (String file : deviations) {

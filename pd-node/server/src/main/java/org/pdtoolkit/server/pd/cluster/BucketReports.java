@@ -1,9 +1,9 @@
 package org.pdtoolkit.server.pd.cluster;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
@@ -15,28 +15,21 @@ import org.pdtoolkit.wire.metapb.BucketStats;
 import org.pdtoolkit.wire.metapb.Buckets;
 
 /**
- * Takes in how the load of a region is spread over its parts. It tells which parts are hot, no
- * more: PD hands buckets to clients only after it has read in a store's configuration that it uses
- * them, and pd-node asks stores nothing.
+ * Handles {@code ReportBuckets}: caches the bucket boundaries with the region, for clients, and
+ * passes the load of each bucket to the hot region statistics.
  *
  * <p>Thread: any; never blocks.
  */
 public final class BucketReports {
-    private static final int VERSIONS_MAX = 1_000_000;
+    /** Reports queued for the regions thread. More are dropped; stores repeat them every 10 s. */
+    static final int WAITING_MAX = 16_384;
+
+    /** Boundaries in one report. A region of 10 GiB has about 200 with TiKV's defaults. */
+    static final int KEYS_MAX = 16_384;
 
     private final PdScheduling cluster;
     private final Listener listener;
-
-    /** The newest version of each region's buckets. Thread: "regions". */
-    private final Map<Long, Long> versions =
-            new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
-                    return size() > VERSIONS_MAX;
-                }
-            };
+    private final AtomicInteger waiting = new AtomicInteger();
 
     /** Hears of each report that has buckets. Thread: "regions". */
     public interface Listener {
@@ -53,29 +46,48 @@ public final class BucketReports {
         this.listener = listener;
     }
 
-    /** An older version than the known one counts for nothing, as do buckets that do not add up. */
+    /** Ignores a report that is older than the cached buckets, or whose keys are not ascending. */
     public void heard(Buckets buckets) {
-        List<Load> loads = loads(buckets);
-        if (!loads.isEmpty()) {
-            // What fails, the next report makes up for.
-            var unused = cluster.ask(state -> take(state, buckets, loads));
+        if (buckets.getKeysCount() < 2 || buckets.getKeysCount() > KEYS_MAX) {
+            return;
         }
+        List<Bytes> keys = RegionMessages.keys(buckets.getKeysList());
+        if (!ascending(keys)) {
+            return;
+        }
+        if (waiting.incrementAndGet() > WAITING_MAX) {
+            waiting.decrementAndGet();
+            return;
+        }
+        List<Load> loads = loads(buckets);
+        // The next report makes up for one that fails.
+        var unused =
+                cluster.ask(state -> take(state, buckets, keys, loads))
+                        .whenComplete((taken, failure) -> waiting.decrementAndGet());
     }
 
-    private boolean take(Scheduling state, Buckets buckets, List<Load> loads) {
-        long id = buckets.getRegionId();
-        long version = buckets.getVersion();
-        Region region = state.cluster().regions().get(id);
+    /** The last key may be empty, which stands for the end of the key space. */
+    private static boolean ascending(List<Bytes> keys) {
+        int end = keys.get(keys.size() - 1).isEmpty() ? keys.size() - 1 : keys.size();
+        return IntStream.range(1, end).allMatch(i -> keys.get(i - 1).compareTo(keys.get(i)) < 0);
+    }
+
+    private boolean take(Scheduling state, Buckets buckets, List<Bytes> keys, List<Load> loads) {
+        Region region = state.cluster().regions().get(buckets.getRegionId());
         Peer leader = region == null ? null : region.leader();
         listener.reported(
                 leader == null ? 0 : leader.storeId(), region != null, buckets.getPeriodInMs());
-        Long known = versions.get(id);
-        if (region == null || (known != null && Long.compareUnsigned(version, known) < 0)) {
+        if (region == null) {
             return false;
         }
-        versions.put(id, version);
-        List<Bytes> borders = buckets.getKeysList().stream().map(RegionMessages::bytes).toList();
-        state.cluster().hot().buckets().reported(id, borders, loads, buckets.getPeriodInMs());
+        int newer = Long.compareUnsigned(buckets.getVersion(), region.details().bucketVersion());
+        if (newer < 0) {
+            return false;
+        }
+        if (newer > 0 || region.details().buckets().isEmpty()) {
+            state.cluster().regions().putBuckets(region, buckets.getVersion(), keys);
+        }
+        state.cluster().hot().buckets().reported(region.id(), keys, loads, buckets.getPeriodInMs());
         return true;
     }
 

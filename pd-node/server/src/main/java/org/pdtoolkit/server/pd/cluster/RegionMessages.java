@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -93,7 +94,7 @@ public final class RegionMessages {
     }
 
     /** The same for {@code QueryRegion}, where a leader that is unknown is left out. */
-    public static RegionResponse response(Region region) {
+    public static RegionResponse response(Region region, boolean withBuckets) {
         RegionResponse.Builder response =
                 RegionResponse.newBuilder()
                         .setRegion(region(region))
@@ -102,7 +103,22 @@ public final class RegionMessages {
         if (region.leader() != null) {
             response.setLeader(peer(region.leader()));
         }
+        if (withBuckets) {
+            buckets(region).ifPresent(response::setBuckets);
+        }
         return response.build();
+    }
+
+    /** Returns the bucket boundaries of a region, without their load; empty if it has none. */
+    public static Optional<Buckets> buckets(Region region) {
+        RegionDetails details = region.details();
+        if (details.buckets().isEmpty()) {
+            return Optional.empty();
+        }
+        Buckets.Builder message =
+                Buckets.newBuilder().setRegionId(region.id()).setVersion(details.bucketVersion());
+        details.buckets().forEach(key -> message.addKeys(bytes(key)));
+        return Optional.of(message.build());
     }
 
     public static List<PeerStats> downPeers(Region region) {

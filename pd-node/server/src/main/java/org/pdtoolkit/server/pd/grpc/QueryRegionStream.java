@@ -88,21 +88,23 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         }
         QueryRegionResponse.Builder response =
                 QueryRegionResponse.newBuilder().setHeader(checks.header());
+        boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
         // Clients look for the answer to the n-th question at the n-th place.
         long begin = System.nanoTime();
         for (ByteString key : request.getKeysList()) {
-            response.addKeyIdMap(found(response, regions.at(RegionMessages.bytes(key))));
+            response.addKeyIdMap(found(response, regions.at(RegionMessages.bytes(key)), buckets));
         }
         counters.byKeys().done(request.getKeysCount(), begin);
         begin = System.nanoTime();
         for (ByteString key : request.getPrevKeysList()) {
             Region at = regions.at(RegionMessages.bytes(key));
-            response.addPrevKeyIdMap(found(response, at == null ? null : regions.previous(at)));
+            response.addPrevKeyIdMap(
+                    found(response, at == null ? null : regions.previous(at), buckets));
         }
         counters.byPrevKeys().done(request.getPrevKeysCount(), begin);
         begin = System.nanoTime();
         for (long id : request.getIdsList()) {
-            if (id != 0 && found(response, regions.get(id)) == 0) {
+            if (id != 0 && found(response, regions.get(id), buckets) == 0) {
                 response.putRegionsById(id, RegionResponse.getDefaultInstance());
             }
         }
@@ -111,12 +113,13 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     }
 
     /** Adds the region, once; its id, or 0 when there is none. */
-    private static long found(QueryRegionResponse.Builder response, Region region) {
+    private static long found(
+            QueryRegionResponse.Builder response, Region region, boolean buckets) {
         if (region == null) {
             return 0;
         }
         if (!response.containsRegionsById(region.id())) {
-            response.putRegionsById(region.id(), RegionMessages.response(region));
+            response.putRegionsById(region.id(), RegionMessages.response(region, buckets));
         }
         return region.id();
     }

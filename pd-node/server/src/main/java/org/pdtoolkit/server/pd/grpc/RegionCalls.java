@@ -18,6 +18,7 @@ import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.RegionMessages;
 import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
@@ -34,7 +35,7 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
  * Where keys are: what clients ask before they talk to a store. Answers come from one state of all
  * regions; a follower gives those that it has from the leader.
  *
- * <p>Buckets are never part of an answer, see {@link ReportBucketsStream}.
+ * <p>Only the leader returns buckets, and only if the stores' configuration enables them.
  *
  * <p>Source: PD's {@code pkg/utils/grpcutil/cluster.go}.
  */
@@ -125,11 +126,13 @@ public final class RegionCalls implements PdCalls {
     }
 
     private GetRegionResponse byKey(GetRegionRequest request) {
-        return response(regions().at(RegionMessages.bytes(request.getRegionKey())));
+        return response(
+                regions().at(RegionMessages.bytes(request.getRegionKey())),
+                request.getNeedBuckets());
     }
 
     private GetRegionResponse before(GetRegionRequest request) {
-        return response(before(regions(), request));
+        return response(before(regions(), request), request.getNeedBuckets());
     }
 
     private static Region before(RegionReads regions, GetRegionRequest request) {
@@ -138,11 +141,11 @@ public final class RegionCalls implements PdCalls {
     }
 
     private GetRegionResponse byId(GetRegionByIDRequest request) {
-        return response(regions().get(request.getRegionId()));
+        return response(regions().get(request.getRegionId()), request.getNeedBuckets());
     }
 
     /** The leader answers that there is none with nothing; a follower may just not know it yet. */
-    private GetRegionResponse response(Region region) {
+    private GetRegionResponse response(Region region, boolean needBuckets) {
         if (region == null) {
             requireLeader();
             return GetRegionResponse.getDefaultInstance();
@@ -155,7 +158,15 @@ public final class RegionCalls implements PdCalls {
         if (region.leader() != null) {
             response.setLeader(RegionMessages.peer(region.leader()));
         }
+        if (needBuckets && returnsBuckets(checks, cluster)) {
+            RegionMessages.buckets(region).ifPresent(response::setBuckets);
+        }
         return response.build();
+    }
+
+    /** Returns whether a client that asks for buckets gets them from this member. */
+    static boolean returnsBuckets(PdChecks checks, PdScheduling cluster) {
+        return cluster.regions().bucketsEnabled() && checks.serving();
     }
 
     private void requireLeader() {
@@ -190,7 +201,16 @@ public final class RegionCalls implements PdCalls {
             requireLeader();
         }
         BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();
-        found.forEach(region -> response.addRegions(RegionMessages.full(region)));
+        boolean withBuckets = request.getNeedBuckets() && returnsBuckets(checks, cluster);
+        for (Region region : found) {
+            org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
+            Optional<Buckets> buckets =
+                    withBuckets ? RegionMessages.buckets(region) : Optional.empty();
+            response.addRegions(
+                    buckets.isEmpty()
+                            ? message
+                            : message.toBuilder().setBuckets(buckets.get()).build());
+        }
         return response.build();
     }
 

@@ -1,18 +1,22 @@
 package org.pdtoolkit.server.pd.http;
 
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.pdtoolkit.server.port.Outbound;
 import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /**
- * Asks the client ports of other members over HTTP, with this node's certificate when TLS is on.
+ * Sends HTTP requests to other members and to stores, with this node's certificate when TLS is on.
+ * Redirects are not followed.
  *
  * <p>Thread: any; never blocks. The client behind it is built on first use: most nodes are asked
  * nothing for a while, and its classes cost start-up time.
@@ -62,6 +66,36 @@ public final class MemberClient {
         return client().sendAsync(
                         request.timeout(REQUEST_TIMEOUT).build(),
                         HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    /**
+     * Returns the body of a 200 response to GET. Unlike the other methods, this one blocks.
+     *
+     * @param target host, port and path; the scheme depends on whether this node uses TLS
+     * @param timeout for the whole exchange, including the body
+     * @throws IOException on any other status, a timeout, or a body above {@code bytesMax}
+     */
+    public byte[] get(String target, Duration timeout, int bytesMax)
+            throws IOException, InterruptedException {
+        String url = (tls.isPresent() ? "https://" : "http://") + target;
+        CompletableFuture<HttpResponse<byte[]>> exchange =
+                client().sendAsync(
+                                HttpRequest.newBuilder(Outbound.http(url)).build(),
+                                head -> new LimitedBody(bytesMax));
+        try {
+            HttpResponse<byte[]> response = exchange.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (response.statusCode() != 200) {
+                throw new IOException("HTTP status " + response.statusCode() + ", expected 200");
+            }
+            return response.body();
+        } catch (TimeoutException e) {
+            throw new IOException("timed out after " + timeout.toMillis() + " ms", e);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().toString(), e);
+        } finally {
+            // Closes the connection of an exchange that has not completed.
+            exchange.cancel(true);
+        }
     }
 
     private synchronized HttpClient client() {

@@ -25,15 +25,20 @@ import org.pdtoolkit.server.support.ScriptedScheduling;
 /** What the schedulers find out about stores outlives the leader that found it. */
 class EvictionFailoverTest {
     private static final String SLOW_STORE = "evict-slow-store-scheduler";
-    private static final StoreStats HEALTHY = stats("slow_score: 1 slow_trend { cause_value: 5e6 result_value: 5e3 }");
+    private static final StoreStats HEALTHY =
+            stats("slow_score: 1 slow_trend { cause_value: 5e6 result_value: 5e3 }");
 
     private ScriptedScheduling leader = member(Records.NONE);
 
     /** A new leader: it has the records, and no store has sent it a heartbeat. */
     private static ScriptedScheduling member(Records stored) {
-        ScriptedScheduling member = new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());
+        ScriptedScheduling member =
+                new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());
         for (long id = 1; id <= 5; id++) {
-            member.scheduling.cluster().stores().put(new Store(StoreInfo.of(id, "s" + id, Map.of())));
+            member.scheduling
+                    .cluster()
+                    .stores()
+                    .put(new Store(StoreInfo.of(id, "s" + id, Map.of())));
         }
         Change.Writes all = new Change.Writes();
         stored.paths().forEach(path -> all.put(path, stored.get(path)));
@@ -44,7 +49,8 @@ class EvictionFailoverTest {
     private void change(Function<Schedulers, Schedulers.Changes> request) {
         leader.change(
                         state ->
-                                SchedulerRecords.writes(request.apply(state.schedulers()), leader.records())
+                                SchedulerRecords.writes(
+                                                request.apply(state.schedulers()), leader.records())
                                         .answer(null))
                 .join();
     }
@@ -85,14 +91,19 @@ class EvictionFailoverTest {
             strings = {
                 "slow_score: 100",
                 "is_stopping: true",
-                "slow_trend { cause_value: 5e8 cause_rate: 1e7 result_value: 3e3 result_rate: -1e7 }",
+                "slow_trend { cause_value: 5e8 cause_rate: 1e7 result_value: 3e3"
+                        + " result_rate: -1e7 }",
                 "network_slow_scores [{key: 1 value: 100}, {key: 3 value: 100},"
                         + " {key: 4 value: 100}, {key: 5 value: 100}]"
             })
     void anEvictionLastsUntilTheStoreItselfReportsThatItIsHealthy(String trouble) {
         change(schedulers -> schedulers.add(SchedulerType.EVICT_SLOW_TREND, List.of()));
         change(s -> s.configure("evict-slow-trend-scheduler", Map.of("recovery-duration", 0)));
-        change(s -> s.configure(SLOW_STORE, Map.of("recovery-duration", 0, "enable-network-slow-store", true)));
+        change(
+                s ->
+                        s.configure(
+                                SLOW_STORE,
+                                Map.of("recovery-duration", 0, "enable-network-slow-store", true)));
         run(id -> id == 2 ? stats(trouble) : HEALTHY);
         assertEquals(List.of(2L), evicted());
 

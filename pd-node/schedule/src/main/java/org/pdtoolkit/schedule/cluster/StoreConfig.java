@@ -1,0 +1,14 @@
+package org.pdtoolkit.schedule.cluster;
+
+import org.pdtoolkit.schedule.option.RegionSizes;
+
+/**
+ * The part of TiKV's own configuration that scheduling and routing depend on.
+ *
+ * @param buckets {@code coprocessor.enable-region-bucket}
+ * @param raftKv2 whether {@code storage.engine} is {@code raft-kv2}
+ */
+public record StoreConfig(RegionSizes sizes, boolean buckets, boolean raftKv2) {
+    /** Applies until the configuration of a store has been read. */
+    public static final StoreConfig DEFAULT = new StoreConfig(RegionSizes.STANDARD, false, false);
+}
