@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -32,7 +33,7 @@ import org.pdtoolkit.schedule.store.Store;
  */
 public final class AffinityGroups {
     /** Label of a region: id of its group. */
-    public static final String LABEL = "affinity_group";
+    public static final String LABEL = RegionLabels.AFFINITY_GROUP;
 
     private static final long PATIENCE_MILLIS = 600_000;
     private static final long INTERVAL_MILLIS = 10_000;
@@ -103,6 +104,16 @@ public final class AffinityGroups {
     /** The label rule that says which keys belong to a group. */
     public static String ruleId(String id) {
         return LABEL + "/" + id;
+    }
+
+    /** Returns the id of the group whose key ranges a label rule holds, or null. */
+    public String owner(LabelRule rule) {
+        String id = rule.id().substring(rule.id().indexOf('/') + 1);
+        return groups.containsKey(id) && rule.id().equals(ruleId(id)) ? id : null;
+    }
+
+    public int size() {
+        return groups.size();
     }
 
     public boolean isEmpty() {

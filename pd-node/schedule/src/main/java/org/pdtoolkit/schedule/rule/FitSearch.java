@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.rule;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongToIntFunction;
@@ -26,12 +27,19 @@ final class FitSearch {
     /** Over all rules; the best so far is taken then. */
     private static final int TRIES_MAX = 50_000;
 
+    /** Also ends the search: one try can visit many rules, pairs of peers and location labels. */
+    private static final long STEPS_MAX = 1_000_000;
+
     /** A set of peers is one {@code long}. What is beyond counts as an orphan. */
     private static final int PEERS_MAX = 62;
 
+    private final StoreTable table;
     private final List<Rule> rules;
     private final List<Peer> peers;
+
+    /** The stores of the peers that take part; null for an unknown one. */
     private final Store[] stores;
+
     private final LongToIntFunction witnesses;
     private final boolean located;
 
@@ -41,12 +49,13 @@ final class FitSearch {
     /** For each rule, the peers that would have to change their role. */
     private final long[] otherRole;
 
-    /** For each rule, the isolation of any two peers; null until it is needed. */
+    /** For each rule, the isolation of any two peers; null or NaN until it is needed. */
     private final double[][] apart;
 
     private final Choice[] best;
     private long free;
     private int tries;
+    private long steps;
     private boolean done;
 
     /** Peers for one rule, and what speaks for them. */
@@ -63,13 +72,14 @@ final class FitSearch {
      * @param witnesses number on a store; null while the cluster has none
      */
     FitSearch(StoreTable table, List<Rule> rules, Region region, LongToIntFunction witnesses) {
+        this.table = table;
         this.rules = rules;
         this.witnesses = witnesses;
         peers = new ArrayList<>(region.peers());
         peers.sort(
                 Comparator.comparingInt((Peer peer) -> illness(region, peer))
                         .thenComparing(Peer::id, Long::compareUnsigned));
-        stores = new Store[peers.size()];
+        stores = new Store[Math.min(peers.size(), PEERS_MAX)];
         for (int i = 0; i < stores.length; i++) {
             stores[i] = table.get(peers.get(i).storeId());
         }
@@ -94,7 +104,7 @@ final class FitSearch {
 
     private void look(int index, Region region) {
         Rule rule = rules.get(index);
-        for (int i = 0; i < Math.min(peers.size(), PEERS_MAX); i++) {
+        for (int i = 0; i < stores.length; i++) {
             Peer peer = peers.get(i);
             boolean leads = region.leader() != null && region.leader().id() == peer.id();
             if (rule.allows(stores[i]) && !(leads && rule.witness() && witnesses != null)) {
@@ -116,8 +126,13 @@ final class FitSearch {
         };
     }
 
+    /** Returns how much work {@link #best} has done. */
+    long steps() {
+        return steps;
+    }
+
     RegionFit best() {
-        free = (1L << Math.min(peers.size(), PEERS_MAX)) - 1;
+        free = (1L << stores.length) - 1;
         serve(0);
         List<RegionFit.RuleFit> fits = new ArrayList<>(rules.size());
         long taken = 0;
@@ -128,7 +143,7 @@ final class FitSearch {
         List<Peer> orphans = new ArrayList<>(0);
         int known = 0;
         for (int i = 0; i < peers.size(); i++) {
-            known += stores[i] != null ? 1 : 0;
+            known += table.get(peers.get(i).storeId()) != null ? 1 : 0;
             if (i >= PEERS_MAX || (taken >>> i & 1) == 0) {
                 orphans.add(peers.get(i));
             }
@@ -178,6 +193,7 @@ final class FitSearch {
 
     private boolean complete() {
         for (int i = 0; i < best.length; i++) {
+            steps++;
             if (Long.bitCount(best[i].picked) < rules.get(i).count() || best[i].otherRole > 0) {
                 return false;
             }
@@ -186,7 +202,7 @@ final class FitSearch {
     }
 
     private boolean consider(int index, long picked) {
-        done = done || ++tries > TRIES_MAX;
+        done = done || ++tries > TRIES_MAX || steps > STEPS_MAX;
         Choice choice = weigh(index, picked);
         int order = best[index] == null ? 1 : choice.compareTo(best[index]);
         if (order < 0) {
@@ -194,7 +210,7 @@ final class FitSearch {
         }
         if (order > 0) {
             best[index] = choice;
-            for (int later = index + 1; later < best.length; later++) {
+            for (int later = index + 1; later < best.length && best[later] != null; later++) {
                 best[later] = null;
             }
         }
@@ -223,29 +239,28 @@ final class FitSearch {
 
     /** Isolation of one peer towards a set of others. */
     private double isolation(int index, int peer, long others) {
-        if (apart[index] == null) {
-            apart[index] = distances(index);
-        }
         double score = 0;
         for (long rest = others; rest != 0; rest &= rest - 1) {
-            score += apart[index][peer * stores.length + Long.numberOfTrailingZeros(rest)];
+            score += distance(index, peer, Long.numberOfTrailingZeros(rest));
         }
         return score;
     }
 
-    private double[] distances(int index) {
-        List<String> labels = rules.get(index).locationLabels();
-        double[] distances = new double[stores.length * stores.length];
-        for (int i = 0; i < stores.length; i++) {
-            for (int j = i + 1; j < stores.length; j++) {
-                if (stores[i] != null && stores[j] != null) {
-                    double distance = Isolation.between(stores[i], stores[j], labels);
-                    distances[i * stores.length + j] = distance;
-                    distances[j * stores.length + i] = distance;
-                }
-            }
+    private double distance(int index, int peer, int other) {
+        if (apart[index] == null) {
+            apart[index] = new double[stores.length * stores.length];
+            Arrays.fill(apart[index], Double.NaN);
+            steps += apart[index].length;
         }
-        return distances;
+        steps++;
+        int pair = Math.min(peer, other) * stores.length + Math.max(peer, other);
+        if (Double.isNaN(apart[index][pair])) {
+            // Only peers on known stores are allowed by a rule.
+            List<String> labels = rules.get(index).locationLabels();
+            apart[index][pair] = Isolation.between(stores[peer], stores[other], labels);
+            steps += labels.size();
+        }
+        return apart[index][pair];
     }
 
     /** Peers with the right role first, each as far as can be from those picked before it. */

@@ -38,6 +38,9 @@ public final class GoTime {
                     "ns",
                     1L);
 
+    /** Parsing a number takes time quadratic in its digits. */
+    private static final int DURATION_CHARS_MAX = 1_024;
+
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^.\\d]*)");
 
     /** {@code Mon Jan 2 15:04:05 UTC 2006}; the zone is read over. */
@@ -61,6 +64,11 @@ public final class GoTime {
 
     /** As {@link #durationMillis}, to the nanosecond. */
     public static long durationNanos(String text) {
+        if (text.length() > DURATION_CHARS_MAX) {
+            throw new IllegalArgumentException(
+                    "time: invalid duration of %d characters, expected at most %d"
+                            .formatted(text.length(), DURATION_CHARS_MAX));
+        }
         String quoted = "\"" + text + "\"";
         boolean negative = text.startsWith("-");
         String rest = text.replaceFirst("^[+-]", "");
@@ -104,7 +112,7 @@ public final class GoTime {
             return "0s";
         }
         if (nanos < 0) {
-            return "-" + ofNanos(-nanos);
+            return "-" + ofNanos(-Math.max(nanos, -Long.MAX_VALUE));
         }
         if (nanos < SECOND) {
             String[] units = {"ns", "µs", "ms"};

@@ -13,6 +13,9 @@ import org.pdtoolkit.schedule.store.Store;
 public final class Isolation {
     private static final double STEP = 100;
 
+    /** Keeps sums of scores finite, however many location labels a stored rule has. */
+    private static final double SCORE_MAX = 1e280;
+
     private Isolation() {}
 
     /** Position of the first label in which two stores differ; -1 when they share the place. */
@@ -32,7 +35,7 @@ public final class Isolation {
         int difference = firstDifference(one, other, locationLabels);
         double score = difference < 0 ? 0 : 1;
         for (int i = difference + 1; difference >= 0 && i < locationLabels.size(); i++) {
-            score *= STEP;
+            score = Math.min(score * STEP, SCORE_MAX);
         }
         return score;
     }

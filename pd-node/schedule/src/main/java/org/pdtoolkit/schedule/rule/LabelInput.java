@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * @param misfit what the client sent in their place, in PD's words; empty if it sent keys
  */
 public record LabelInput(
-        String id, int index, List<Label> labels, String type, List<Span> spans, String misfit) {
+        String id, long index, List<Label> labels, String type, List<Span> spans, String misfit) {
 
     /**
      * @param ttl a duration in Go's form; empty: for good
@@ -30,6 +30,27 @@ public record LabelInput(
      * @throws RuleRefused if anything is wrong
      */
     public LabelRule check(long unixMillis) {
+        RuleRefused.Kind kind = RuleRefused.Kind.LABEL_CONTENT;
+        RuleLimits.checkName(kind, "the rule id", id);
+        RuleLimits.check(kind, "the number of labels", labels.size(), RuleLimits.LABELS_MAX);
+        for (Label label : labels) {
+            RuleLimits.checkName(kind, "a label key", label.key());
+            RuleLimits.checkName(kind, "a label value", label.value());
+        }
+        return parse(unixMillis, unixMillis);
+    }
+
+    /**
+     * Returns the rule of a stored record: as {@link #check}, but without limits, and with the
+     * labels that have expired.
+     *
+     * @throws RuleRefused if the record is invalid
+     */
+    public LabelRule stored(long unixMillis) {
+        return parse(unixMillis, Long.MIN_VALUE);
+    }
+
+    private LabelRule parse(long unixMillis, long expiredUntilMillis) {
         refuseIf(id.isEmpty(), "empty rule id");
         refuseIf(labels.isEmpty(), "no region labels");
         List<LabelRule.Label> checked = new ArrayList<>();
@@ -37,7 +58,7 @@ public record LabelInput(
             refuseIf(label.key().isEmpty(), "empty region label key");
             refuseIf(label.value().isEmpty(), "empty region label value");
             LabelRule.Label timed = timed(label, unixMillis);
-            if (timed.expiresMillis() > unixMillis) {
+            if (timed.expiresMillis() > expiredUntilMillis) {
                 checked.add(timed);
             }
         }
@@ -50,7 +71,7 @@ public record LabelInput(
             ranges.add(
                     RuleInput.span(span.startKey(), span.endKey(), RuleRefused.Kind.LABEL_CONTENT));
         }
-        return new LabelRule(id, index, checked, ranges);
+        return new LabelRule(RuleLimits.wellFormed(id), index, checked, ranges);
     }
 
     private static LabelRule.Label timed(Label label, long unixMillis) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.rule;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
@@ -9,7 +10,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  *
  * @param index where rules disagree on a label, the highest wins
  */
-public record LabelRule(String id, int index, List<Label> labels, List<KeySpan> spans) {
+public record LabelRule(String id, long index, List<Label> labels, List<KeySpan> spans) {
 
     /**
      * @param ttl how long it holds, as it was written; empty: for good
@@ -32,5 +33,31 @@ public record LabelRule(String id, int index, List<Label> labels, List<KeySpan> 
 
     public static LabelRule of(String id, String key, String value, KeySpan... spans) {
         return new LabelRule(id, 0, List.of(Label.of(key, value)), List.of(spans));
+    }
+
+    /** Returns the value of a label; empty if the rule does not have it. */
+    String value(String key) {
+        for (Label label : labels) {
+            if (label.key.equals(key)) {
+                return label.value;
+            }
+        }
+        return "";
+    }
+
+    long nextExpiryMillis() {
+        long next = Label.NEVER;
+        for (Label label : labels) {
+            next = Math.min(next, label.expiresMillis);
+        }
+        return next;
+    }
+
+    /** Returns the rule without the labels that have expired; empty if all have. */
+    public Optional<LabelRule> at(long unixMillis) {
+        List<Label> left = labels.stream().filter(one -> one.expiresMillis >= unixMillis).toList();
+        return left.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new LabelRule(id, index, left, spans));
     }
 }

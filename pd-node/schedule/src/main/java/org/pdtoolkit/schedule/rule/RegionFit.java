@@ -81,11 +81,11 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
 
     /** How many more peers there are than all rules ask for; below 0 when some are missing. */
     public int surplus() {
-        int wanted = 0;
+        long wanted = 0;
         for (RuleFit fit : rules) {
             wanted += fit.rule().count();
         }
-        return knownStores - wanted;
+        return (int) Math.max(Integer.MIN_VALUE, knownStores - wanted);
     }
 
     /** What the peer on a store serves; null for an orphan and where there is no peer. */

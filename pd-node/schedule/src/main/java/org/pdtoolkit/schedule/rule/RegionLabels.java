@@ -1,12 +1,14 @@
 package org.pdtoolkit.schedule.rule;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -15,32 +17,69 @@ import org.pdtoolkit.schedule.region.Region;
  * The labels of key ranges. Every rule cuts the key space at its ends, whatever its labels say: a
  * region that reaches across is split, and two regions on either side are never merged.
  *
+ * <p>A change of m ranges takes O(m log n) and shares the rest with the previous version.
+ *
  * <p>Thread: safe, immutable.
  */
 public final class RegionLabels {
-    public static final RegionLabels NONE = new RegionLabels(new TreeMap<>());
+    /** The label that puts a region into an affinity group. */
+    public static final String AFFINITY_GROUP = "affinity_group";
 
-    private final TreeMap<String, LabelRule> rules;
-    private final KeySegments<LabelRule> segments;
-    private final long nextExpiryMillis;
+    /** One key range of a rule. */
+    public record Range(KeySpan span, LabelRule rule) {}
 
-    private RegionLabels(TreeMap<String, LabelRule> rules) {
+    private record Totals(int rules, int ranges, long nextExpiryMillis) {}
+
+    private static final Totals NOTHING = new Totals(0, 0, LabelRule.Label.NEVER);
+
+    /** The highest index first, so that the first rule with a label decides. */
+    private static final SpanIndex<Range> NO_RANGES =
+            new SpanIndex<>(
+                    Range::span,
+                    Comparator.comparing(
+                            Range::rule,
+                            Comparator.comparingLong(LabelRule::index)
+                                    .reversed()
+                                    .thenComparing(LabelRule::id)));
+
+    public static final RegionLabels NONE =
+            new RegionLabels(
+                    SummaryTree.empty(Comparator.comparing(LabelRule::id), RegionLabels::summarize),
+                    Boundaries.NONE,
+                    NO_RANGES,
+                    Stream.of("schedule", "merge_option", AFFINITY_GROUP)
+                            .collect(Collectors.toMap(key -> key, key -> NO_RANGES)));
+
+    private final SummaryTree<LabelRule, Totals> rules;
+    private final Boundaries boundaries;
+    private final SpanIndex<Range> ranges;
+
+    /**
+     * For each label that scheduling reads of every region, the ranges that have it. A lookup there
+     * does not depend on how many rules overlap.
+     */
+    private final Map<String, SpanIndex<Range>> byLabel;
+
+    private RegionLabels(
+            SummaryTree<LabelRule, Totals> rules,
+            Boundaries boundaries,
+            SpanIndex<Range> ranges,
+            Map<String, SpanIndex<Range>> byLabel) {
         this.rules = rules;
-        KeySegments.Builder<LabelRule> builder = new KeySegments.Builder<>();
-        long next = LabelRule.Label.NEVER;
-        for (LabelRule rule : rules.values()) {
-            rule.spans().forEach(span -> builder.add(span, rule));
-            for (LabelRule.Label label : rule.labels()) {
-                next = Math.min(next, label.expiresMillis());
-            }
-        }
-        nextExpiryMillis = next;
-        // The highest index first, so that the first rule with a label decides.
-        segments =
-                builder.build(
-                        Comparator.comparingInt(LabelRule::index)
-                                .reversed()
-                                .thenComparing(LabelRule::id));
+        this.boundaries = boundaries;
+        this.ranges = ranges;
+        this.byLabel = byLabel;
+    }
+
+    private static Totals summarize(Totals left, LabelRule rule, Totals right) {
+        Totals before = left == null ? NOTHING : left;
+        Totals after = right == null ? NOTHING : right;
+        return new Totals(
+                before.rules + 1 + after.rules,
+                before.ranges + rule.spans().size() + after.ranges,
+                Math.min(
+                        rule.nextExpiryMillis(),
+                        Math.min(before.nextExpiryMillis, after.nextExpiryMillis)));
     }
 
     /**
@@ -49,88 +88,161 @@ public final class RegionLabels {
      * @param deleted ids; unknown ones are fine
      */
     public RegionLabels with(Collection<String> deleted, Collection<LabelRule> set) {
-        TreeMap<String, LabelRule> changed = new TreeMap<>(rules);
-        deleted.forEach(changed::remove);
-        set.forEach(rule -> changed.put(rule.id(), rule));
-        return new RegionLabels(changed);
+        List<LabelRule> removed = new ArrayList<>();
+        List<LabelRule> added = new ArrayList<>();
+        compare(deleted, set, removed, added);
+        if (removed.isEmpty() && added.isEmpty()) {
+            return this;
+        }
+        Map<String, SpanIndex<Range>> indexes = new HashMap<>(byLabel);
+        indexes.replaceAll((key, index) -> index.with(ranges(removed, key), ranges(added, key)));
+        return new RegionLabels(
+                rules.with(removed, added),
+                boundaries.with(spans(removed), spans(added)),
+                ranges.with(ranges(removed, null), ranges(added, null)),
+                indexes);
+    }
+
+    /** Collects the rules that a change takes away and brings; a replaced one is in both. */
+    private void compare(
+            Collection<String> deleted,
+            Collection<LabelRule> set,
+            List<LabelRule> removed,
+            List<LabelRule> added) {
+        Map<String, LabelRule> edits = new TreeMap<>();
+        deleted.forEach(id -> edits.put(id, null));
+        set.forEach(rule -> edits.put(rule.id(), rule));
+        edits.forEach(
+                (id, rule) -> {
+                    LabelRule before = get(id);
+                    if (before != null && !before.equals(rule)) {
+                        removed.add(before);
+                    }
+                    if (rule != null && !rule.equals(before)) {
+                        added.add(rule);
+                    }
+                });
+    }
+
+    private static List<KeySpan> spans(List<LabelRule> rules) {
+        return rules.stream().flatMap(rule -> rule.spans().stream()).toList();
+    }
+
+    /**
+     * @param label only the rules that have it; null for all
+     */
+    private static List<Range> ranges(List<LabelRule> rules, String label) {
+        List<Range> ranges = new ArrayList<>();
+        for (LabelRule rule : rules) {
+            if (label == null || !rule.value(label).isEmpty()) {
+                rule.spans().forEach(span -> ranges.add(new Range(span, rule)));
+            }
+        }
+        return ranges;
+    }
+
+    /**
+     * Checks that {@link #with} would stay within the limits.
+     *
+     * @throws RuleRefused if there would be too many rules or key ranges, or a key is too long
+     */
+    public void checkLimits(Collection<String> deleted, Collection<LabelRule> set) {
+        List<LabelRule> removed = new ArrayList<>();
+        List<LabelRule> added = new ArrayList<>();
+        compare(deleted, set, removed, added);
+        RuleRefused.Kind kind = RuleRefused.Kind.LABEL_CONTENT;
+        List<KeySpan> spans = spans(added);
+        spans.forEach(span -> RuleLimits.checkKeys(kind, span));
+        long ruleCount = (long) size() + added.size() - removed.size();
+        long rangeCount = (long) rangeCount() + spans.size() - spans(removed).size();
+        RuleLimits.checkTotal(kind, "label rules", size(), ruleCount, RuleLimits.RULES_MAX);
+        RuleLimits.checkTotal(
+                kind, "key ranges", rangeCount(), rangeCount, RuleLimits.LABEL_RANGES_MAX);
     }
 
     /** When the next label runs out, unix time, or {@link LabelRule.Label#NEVER}. */
     public long nextExpiryMillis() {
-        return nextExpiryMillis;
+        return rules.summary(NOTHING).nextExpiryMillis;
+    }
+
+    /** Returns the rules that have a label whose TTL has expired at that time. */
+    public List<LabelRule> expired(long unixMillis) {
+        return rules.select(
+                totals -> totals.nextExpiryMillis < unixMillis,
+                rule -> rule.nextExpiryMillis() < unixMillis);
     }
 
     /** What is left at that time; the same object when nothing has run out. */
     public RegionLabels at(long unixMillis) {
-        if (unixMillis <= nextExpiryMillis) {
-            return this;
-        }
-        TreeMap<String, LabelRule> left = new TreeMap<>();
-        for (LabelRule rule : rules.values()) {
-            List<LabelRule.Label> labels =
-                    rule.labels().stream().filter(l -> l.expiresMillis() >= unixMillis).toList();
-            if (!labels.isEmpty()) {
-                left.put(rule.id(), new LabelRule(rule.id(), rule.index(), labels, rule.spans()));
-            }
-        }
-        return new RegionLabels(left);
+        List<LabelRule> expired = expired(unixMillis);
+        return with(
+                expired.stream().map(LabelRule::id).toList(),
+                expired.stream().flatMap(rule -> rule.at(unixMillis).stream()).toList());
     }
 
-    /** The ranges of all rules that are not the same in {@code old}. */
+    /** Returns the keys of all rules that differ from {@code old}, as sorted disjoint ranges. */
     public List<KeySpan> changedSince(RegionLabels old) {
-        Set<KeySpan> changed = new LinkedHashSet<>();
-        for (LabelRule rule : rules.values()) {
-            if (!rule.equals(old.rules.get(rule.id()))) {
-                changed.addAll(rule.spans());
-            }
-        }
-        for (LabelRule rule : old.rules.values()) {
-            if (!rule.equals(rules.get(rule.id()))) {
-                changed.addAll(rule.spans());
-            }
-        }
-        return List.copyOf(changed);
+        List<KeySpan> changed = new ArrayList<>();
+        rules.addedSince(old.rules, added -> changed.addAll(added.spans()));
+        old.rules.addedSince(rules, removed -> changed.addAll(removed.spans()));
+        return Spans.union(changed);
+    }
+
+    /** Returns the number of rules. */
+    public int size() {
+        return rules.summary(NOTHING).rules;
+    }
+
+    /** Returns the number of key ranges in all rules. */
+    public int rangeCount() {
+        return rules.summary(NOTHING).ranges;
     }
 
     /** By id. */
     public List<LabelRule> all() {
-        return List.copyOf(rules.values());
+        return rules.all();
     }
 
     /** Null when there is none. */
     public LabelRule get(String id) {
-        return rules.get(id);
+        return rules.find(rule -> id.compareTo(rule.id()));
+    }
+
+    /** Returns the ranges with the label {@link #AFFINITY_GROUP} that overlap any of the spans. */
+    public List<Range> affinityRanges(Collection<KeySpan> spans) {
+        return byLabel.get(AFFINITY_GROUP).overlapping(spans);
     }
 
     /** Where ranges start or end inside {@code span}. */
     public List<Bytes> splitKeys(KeySpan span) {
-        return segments.cutsOf(span);
+        return boundaries.splitKeys(span);
     }
 
     /** Whether {@link #splitKeys} has any. */
     public boolean splits(KeySpan span) {
-        return segments.cuts(span);
+        return boundaries.splits(span);
     }
 
     /** All labels of a region by their keys; none when a range ends inside the region. */
     public Map<String, String> of(Region region) {
         TreeMap<String, String> labels = new TreeMap<>();
-        for (LabelRule rule : covering(region)) {
-            rule.labels().forEach(label -> labels.putIfAbsent(label.key(), label.value()));
+        if (!splits(region.span())) {
+            for (Range range : ranges.at(region.span().start())) {
+                range.rule.labels().forEach(one -> labels.putIfAbsent(one.key(), one.value()));
+            }
         }
         return labels;
     }
 
     /** Value of one label; empty when the region does not have it. */
     public String value(Region region, String key) {
-        for (LabelRule rule : covering(region)) {
-            for (LabelRule.Label label : rule.labels()) {
-                if (label.key().equals(key)) {
-                    return label.value();
-                }
-            }
+        SpanIndex<Range> index = byLabel.get(key);
+        if (index == null) {
+            return of(region).getOrDefault(key, "");
         }
-        return "";
+        KeySpan span = region.span();
+        Range first = index.firstAt(span.start());
+        return first == null || splits(span) ? "" : first.rule.value(key);
     }
 
     /**
@@ -138,10 +250,5 @@ public final class RegionLabels {
      */
     public boolean denied(Region region, String key) {
         return value(region, key).equalsIgnoreCase("deny");
-    }
-
-    private List<LabelRule> covering(Region region) {
-        int segment = segments.size() == 0 ? -1 : segments.around(region.span());
-        return segment < 0 ? List.of() : segments.covering(segment);
     }
 }

@@ -24,7 +24,7 @@ import org.pdtoolkit.schedule.store.Store;
 public record Rule(
         String groupId,
         String id,
-        int index,
+        long index,
         boolean override,
         KeySpan span,
         Role role,
@@ -111,7 +111,7 @@ public record Rule(
                 createdSeconds);
     }
 
-    public Rule ordered(int newIndex, boolean newOverride) {
+    public Rule ordered(long newIndex, boolean newOverride) {
         return new Rule(
                 groupId,
                 id,
@@ -209,6 +209,11 @@ public record Rule(
 
     /** Group and id of a rule. */
     public record Key(String groupId, String id) implements Comparable<Key> {
+        /** Whether this key is in the group of {@code prefix}, and its id starts with that id. */
+        boolean startsWith(Key prefix) {
+            return groupId.equals(prefix.groupId) && id.startsWith(prefix.id);
+        }
+
         @Override
         public int compareTo(Key other) {
             int byGroup = groupId.compareTo(other.groupId);

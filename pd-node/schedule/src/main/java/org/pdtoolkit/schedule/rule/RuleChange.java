@@ -1,7 +1,12 @@
 package org.pdtoolkit.schedule.rule;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -11,64 +16,101 @@ import java.util.function.Predicate;
  */
 public final class RuleChange {
     private final RuleSet old;
-    private final TreeMap<Rule.Key, Rule> rules;
-    private final TreeMap<String, RuleGroup> groups;
+    private final NavigableSet<Rule.Key> unreadableRules;
+    private final Set<String> unreadableGroups;
 
-    RuleChange(RuleSet old, TreeMap<Rule.Key, Rule> rules, TreeMap<String, RuleGroup> groups) {
+    /** Null for a rule that is deleted. */
+    private final Map<Rule.Key, Rule> rules = new TreeMap<>();
+
+    private final Map<String, RuleGroup> groups = new TreeMap<>();
+
+    /** The prefixes that were deleted, so that repeating one does not scan the old rules again. */
+    private final Set<Rule.Key> deletedPrefixes = new TreeSet<>();
+
+    /** The keys of stored rules that were set, and that a later deletion by prefix removes. */
+    private final NavigableSet<Rule.Key> replaced = new TreeSet<>();
+
+    RuleChange(RuleSet old, Set<Rule.Key> unreadableRules, Set<String> unreadableGroups) {
         this.old = old;
-        this.rules = rules;
-        this.groups = groups;
+        this.unreadableRules = new TreeSet<>(unreadableRules);
+        this.unreadableGroups = unreadableGroups;
     }
 
     /** Adds a rule or takes the place of the one with the same key. */
     public RuleChange set(Rule rule) {
         rules.put(rule.key(), rule);
+        if (old.get(rule.groupId(), rule.id()) != null) {
+            replaced.add(rule.key());
+        }
         return this;
     }
 
     /** Unknown rules are fine. */
     public RuleChange delete(String groupId, String id) {
-        rules.remove(new Rule.Key(groupId, id));
+        rules.put(new Rule.Key(RuleLimits.wellFormed(groupId), RuleLimits.wellFormed(id)), null);
         return this;
     }
 
     /** Deletes the rules of a group that the set had before this change. */
     public RuleChange deletePrefix(String groupId, String idPrefix) {
-        return deleteOld(key -> key.groupId().equals(groupId) && key.id().startsWith(idPrefix));
+        Rule.Key prefix = new Rule.Key(groupId, idPrefix);
+        if (deletedPrefixes.add(prefix)) {
+            old.withPrefix(groupId, idPrefix).forEach(rule -> rules.put(rule.key(), null));
+            withPrefix(unreadableRules, prefix).forEach(key -> rules.putIfAbsent(key, null));
+        }
+        for (Rule.Key key : withPrefix(replaced, prefix)) {
+            replaced.remove(key);
+            rules.put(key, null);
+        }
+        return this;
     }
 
+    private static List<Rule.Key> withPrefix(NavigableSet<Rule.Key> keys, Rule.Key prefix) {
+        List<Rule.Key> found = new ArrayList<>();
+        for (Rule.Key key = keys.ceiling(prefix);
+                key != null && key.startsWith(prefix);
+                key = keys.higher(key)) {
+            found.add(key);
+        }
+        return found;
+    }
+
+    /**
+     * @throws RuleRefused if the id of a new group is invalid
+     */
     public RuleChange setGroup(RuleGroup group) {
+        if (old.group(group.id()) == null) {
+            RuleLimits.checkName(RuleRefused.Kind.CONTENT, "the group id", group.id());
+        }
         groups.put(group.id(), group);
         return this;
     }
 
     /** The group falls back to index 0; it stays as long as it has rules. */
     public RuleChange deleteGroup(String id) {
-        groups.remove(id);
+        groups.put(id, RuleGroup.plain(id));
         return this;
     }
 
     /** Puts rules in the place of all that the group had. */
     public RuleChange setBundle(RuleGroup group, List<Rule> bundle) {
-        deleteOld(key -> key.groupId().equals(group.id()));
+        deletePrefix(group.id(), "");
         setGroup(group);
         bundle.forEach(this::set);
         return this;
     }
 
-    /** Deletes groups with all their rules. */
-    public RuleChange deleteBundles(Predicate<String> groupId) {
-        deleteOld(key -> groupId.test(key.groupId()));
-        groups.keySet().removeIf(groupId);
-        return this;
+    /** Deletes a group with all its rules. */
+    public RuleChange deleteBundle(String groupId) {
+        return deletePrefix(groupId, "").deleteGroup(groupId);
     }
 
-    private RuleChange deleteOld(Predicate<Rule.Key> which) {
-        for (Rule rule : old.unordered()) {
-            if (which.test(rule.key())) {
-                rules.remove(rule.key());
-            }
-        }
+    /** Deletes the matching groups that the set had before this change, with all their rules. */
+    public RuleChange deleteBundles(Predicate<String> groupId) {
+        Set<String> ids = new TreeSet<>(old.groupIds());
+        ids.addAll(unreadableGroups);
+        unreadableRules.forEach(key -> ids.add(key.groupId()));
+        ids.stream().filter(groupId).forEach(this::deleteBundle);
         return this;
     }
 
@@ -76,21 +118,29 @@ public final class RuleChange {
      * The new set. Rules that differ from before get the next version.
      *
      * @param nowSeconds unix time, for rules that are new
-     * @throws RuleRefused if a range would be left without rules or without a leader
+     * @throws RuleRefused if a limit is exceeded, or a range would be left without rules or without
+     *     a leader
      */
     public RuleSet done(long nowSeconds) {
-        TreeMap<Rule.Key, Rule> stamped = new TreeMap<>();
-        for (Rule rule : rules.values()) {
-            Rule before = old.get(rule.groupId(), rule.id());
-            if (before == null) {
-                stamped.put(rule.key(), rule.stamped(0, nowSeconds));
-            } else if (rule.equals(before)) {
-                stamped.put(rule.key(), before);
-            } else {
-                long version = before.version() + 1;
-                stamped.put(rule.key(), rule.stamped(version, before.createdSeconds()));
-            }
+        Map<Rule.Key, Rule> stamped = new TreeMap<>(rules);
+        stamped.replaceAll((key, rule) -> rule == null ? null : stamped(rule, nowSeconds));
+        RuleSet changed = old.with(stamped, groups);
+        // Scheduling resumes with the last unreadable record, so all keys must be valid by then.
+        boolean repaired =
+                unreadableRules.size() + unreadableGroups.size() > 0
+                        && rules.keySet().containsAll(unreadableRules)
+                        && groups.keySet().containsAll(unreadableGroups);
+        changed.validate(old, repaired);
+        return changed;
+    }
+
+    private Rule stamped(Rule rule, long nowSeconds) {
+        Rule before = old.get(rule.groupId(), rule.id());
+        if (before == null) {
+            return rule.stamped(0, nowSeconds);
         }
-        return new RuleSet(stamped, groups, old);
+        return rule.equals(before)
+                ? before
+                : rule.stamped(before.version() + 1, before.createdSeconds());
     }
 }

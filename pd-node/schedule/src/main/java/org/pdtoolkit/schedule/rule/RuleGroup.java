@@ -6,7 +6,7 @@ package org.pdtoolkit.schedule.rule;
  * @param index groups with a lower one come first; equal ones follow their ids
  * @param override where this group has rules, those of all groups before it do not count
  */
-public record RuleGroup(String id, int index, boolean override) {
+public record RuleGroup(String id, long index, boolean override) {
     /** A group that exists only because rules name it. */
     public static RuleGroup plain(String id) {
         return new RuleGroup(id, 0, false);

@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.store.StoreTable;
 public record RuleInput(
         String groupId,
         String id,
-        int index,
+        long index,
         boolean override,
         String startKey,
         String endKey,
@@ -54,6 +54,32 @@ public record RuleInput(
         KeySpan span = span(startKey, endKey, RuleRefused.Kind.CONTENT);
         checkEncoding("start", span.start(), settings);
         checkEncoding("end", span.end(), settings);
+        Rule rule = parse(span, bundle);
+        refuseIf(
+                witness && count > settings.count(Setting.MAX_REPLICAS) / 2,
+                "define too many witness by count " + count);
+        checkLimits(rule);
+        refuseIf(
+                !stores.all().isEmpty() && stores.all().stream().noneMatch(rule::allows),
+                "rule '"
+                        + id
+                        + "' from rule group '"
+                        + rule.groupId()
+                        + "' can not match any store");
+        return rule;
+    }
+
+    /**
+     * Returns the rule of a stored record: as {@link #check}, but without limits and without the
+     * checks that depend on settings and stores, which may have changed since.
+     *
+     * @throws RuleRefused if the record is invalid
+     */
+    public Rule stored() {
+        return parse(span(startKey, endKey, RuleRefused.Kind.CONTENT), "");
+    }
+
+    private Rule parse(KeySpan span, String bundle) {
         String group = groupId.isEmpty() ? bundle : groupId;
         refuseIf(
                 !bundle.isEmpty() && !group.equals(bundle),
@@ -66,28 +92,40 @@ public record RuleInput(
         refuseIf(
                 checkedRole == Rule.Role.LEADER && count > 1,
                 "define multiple leaders by count " + count);
-        refuseIf(
-                witness && count > settings.count(Setting.MAX_REPLICAS) / 2,
-                "define too many witness by count " + count);
-        Rule rule =
-                new Rule(
-                        group,
-                        id,
-                        index,
-                        override,
-                        span,
-                        checkedRole,
-                        witness,
-                        (int) count,
-                        constraints.stream().map(this::checked).toList(),
-                        locationLabels,
-                        isolationLevel,
-                        version,
-                        createdSeconds);
-        refuseIf(
-                !stores.all().isEmpty() && stores.all().stream().noneMatch(rule::allows),
-                "rule '" + id + "' from rule group '" + group + "' can not match any store");
-        return rule;
+        return new Rule(
+                RuleLimits.wellFormed(group),
+                RuleLimits.wellFormed(id),
+                index,
+                override,
+                span,
+                checkedRole,
+                witness,
+                (int) count,
+                constraints.stream().map(this::checked).toList(),
+                locationLabels,
+                isolationLevel,
+                version,
+                createdSeconds);
+    }
+
+    private void checkLimits(Rule rule) {
+        RuleRefused.Kind kind = RuleRefused.Kind.CONTENT;
+        RuleLimits.checkName(kind, "group_id", groupId);
+        RuleLimits.checkName(kind, "id", id);
+        RuleLimits.checkName(kind, "isolation_level", isolationLevel);
+        RuleLimits.checkKeys(kind, rule.span());
+        RuleLimits.check(kind, "count", count, RuleLimits.COUNT_MAX);
+        int max = RuleLimits.LABELS_MAX;
+        RuleLimits.check(kind, "the number of location_labels", locationLabels.size(), max);
+        RuleLimits.check(kind, "the number of label_constraints", constraints.size(), max);
+        locationLabels.forEach(label -> RuleLimits.checkName(kind, "a location label", label));
+        long values = 0;
+        for (Constraint constraint : constraints) {
+            RuleLimits.checkName(kind, "a constraint's key", constraint.key());
+            constraint.values().forEach(v -> RuleLimits.checkName(kind, "a constraint's value", v));
+            values += constraint.values().size();
+        }
+        RuleLimits.check(kind, "the number of constraint values", values, RuleLimits.VALUES_MAX);
     }
 
     private LabelConstraint checked(Constraint constraint) {

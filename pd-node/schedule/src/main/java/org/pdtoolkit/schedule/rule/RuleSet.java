@@ -1,16 +1,14 @@
 package org.pdtoolkit.schedule.rule;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pcollections.TreePMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -18,7 +16,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * All placement rules of a cluster and their groups. {@link #change()} leads to another set.
+ * All placement rules of a cluster and their groups. {@link #change()} leads to another set, which
+ * shares what has not changed: a change of m rules takes O(m log n).
  *
  * <p>Rules apply in the order of group index, group id, rule index and rule id. The start and end
  * keys of all rules cut the key space; a region has to lie between two cuts for rules to apply.
@@ -29,120 +28,196 @@ public final class RuleSet {
     /** Group and id of the rule that a cluster starts with. */
     public static final Rule.Key STANDARD_RULE = new Rule.Key("pd", "default");
 
-    private final TreeMap<Rule.Key, Rule> rules;
-    private final TreeMap<String, RuleGroup> groups;
-    private final KeySegments<Rule> segments;
+    private static final RuleSet EMPTY = new RuleSet();
 
-    /** For each segment, what is left of its rules when overrides are taken out. */
-    private final List<List<Rule>> applied;
+    /** By group id and id; the summary is the number of rules. */
+    private final SummaryTree<RankedRule, Integer> rules;
 
-    /** Numbers of the lists that were applied so far; equal lists have one number. */
-    private final Map<List<Rule>, Integer> stamps = new HashMap<>();
+    /** The groups that have rules or settings. */
+    private final TreePMap<String, RuleGroup> groups;
 
-    private final int lastStamp;
-    private final int[] stampOf;
+    private final SpanIndex<RankedRule> index;
+    private final Boundaries boundaries;
+    private final long lastSerial;
+    private final Set<Rule.Key> editedRules;
+    private final Set<String> editedGroups;
 
-    /**
-     * @param old null for the first set
-     * @throws RuleRefused if a range would be left without rules or without a leader
-     */
-    RuleSet(TreeMap<Rule.Key, Rule> rules, Map<String, RuleGroup> kept, RuleSet old) {
-        this.rules = rules;
-        groups = new TreeMap<>();
-        kept.values().stream().filter(g -> !g.plain()).forEach(g -> groups.put(g.id(), g));
-        for (Rule rule : rules.values()) {
-            groups.computeIfAbsent(rule.groupId(), RuleGroup::plain);
-        }
-        KeySegments.Builder<Rule> builder = new KeySegments.Builder<>();
-        rules.values().forEach(rule -> builder.add(rule.span(), rule));
-        segments = builder.build(order());
-        applied = applied();
-        int last = old == null ? 0 : old.lastStamp;
-        for (List<Rule> list : applied) {
-            Integer known = old == null ? null : old.stamps.get(list);
-            if (!stamps.containsKey(list)) {
-                stamps.put(list, known == null ? ++last : known);
+    private RuleSet() {
+        rules =
+                SummaryTree.empty(
+                        Comparator.comparing(ranked -> ranked.rule().key()),
+                        (left, rule, right) ->
+                                (left == null ? 0 : left) + 1 + (right == null ? 0 : right));
+        groups = TreePMap.empty();
+        index = new SpanIndex<>(RankedRule::span, Comparator.naturalOrder());
+        boundaries = Boundaries.NONE;
+        lastSerial = 0;
+        editedRules = Set.of();
+        editedGroups = Set.of();
+    }
+
+    /** See {@link #with}. */
+    private RuleSet(RuleSet old, Map<Rule.Key, Rule> ruleEdits, Map<String, RuleGroup> groupEdits) {
+        editedRules = Collections.unmodifiableSet(new TreeSet<>(ruleEdits.keySet()));
+        editedGroups = Collections.unmodifiableSet(new TreeSet<>(groupEdits.keySet()));
+        Map<Rule.Key, Rule> edits = new TreeMap<>();
+        groupEdits.forEach(
+                (id, group) -> {
+                    if (!group.equals(old.groupOrPlain(id))) {
+                        old.withPrefix(id, "").forEach(rule -> edits.put(rule.key(), rule));
+                    }
+                });
+        edits.putAll(ruleEdits);
+        Map<String, RuleGroup> touched = new TreeMap<>(groupEdits);
+        List<RankedRule> removed = new ArrayList<>();
+        List<RankedRule> added = new ArrayList<>();
+        long serial = old.lastSerial;
+        for (Map.Entry<Rule.Key, Rule> edit : edits.entrySet()) {
+            RuleGroup group = touched.computeIfAbsent(edit.getKey().groupId(), old::groupOrPlain);
+            RankedRule before = old.ranked(edit.getKey());
+            Rule rule = edit.getValue();
+            if (before != null && before.rule().equals(rule) && before.group().equals(group)) {
+                continue;
+            }
+            if (before != null) {
+                removed.add(before);
+            }
+            if (rule != null) {
+                added.add(new RankedRule(rule, group, ++serial));
             }
         }
-        lastStamp = last;
-        stampOf = applied.stream().mapToInt(stamps::get).toArray();
+        lastSerial = serial;
+        rules = old.rules.with(removed, added);
+        index = old.index.with(removed, added);
+        boundaries = old.boundaries.with(spans(removed), spans(added));
+        TreePMap<String, RuleGroup> kept = old.groups;
+        for (RuleGroup group : touched.values()) {
+            boolean used = rules.find(one -> group.id().compareTo(one.group().id())) != null;
+            kept = used || !group.plain() ? kept.plus(group.id(), group) : kept.minus(group.id());
+        }
+        groups = kept;
+    }
+
+    private static List<KeySpan> spans(List<RankedRule> rules) {
+        return rules.stream().map(RankedRule::span).toList();
     }
 
     /** One rule for all keys, as the replication settings ask. */
     public static RuleSet standard(Settings settings) {
-        Rule rule =
-                Rule.of(STANDARD_RULE.groupId(), STANDARD_RULE.id(), Rule.Role.VOTER, 1)
-                        .spread(
-                                (int) settings.count(Setting.MAX_REPLICAS),
-                                settings.words(Setting.LOCATION_LABELS),
-                                settings.text(Setting.ISOLATION_LEVEL));
-        return new RuleSet(new TreeMap<>(Map.of(rule.key(), rule)), Map.of(), null);
+        return EMPTY.with(Map.of(STANDARD_RULE, standardRule(settings)), Map.of());
     }
 
-    private Comparator<Rule> order() {
-        return Comparator.comparingInt((Rule rule) -> groups.get(rule.groupId()).index())
-                .thenComparing(Rule::groupId)
-                .thenComparingInt(Rule::index)
-                .thenComparing(Rule::id);
+    /** Returns the rule of {@link #standard}. */
+    public static Rule standardRule(Settings settings) {
+        return Rule.of(STANDARD_RULE.groupId(), STANDARD_RULE.id(), Rule.Role.VOTER, 1)
+                .spread(
+                        (int) settings.count(Setting.MAX_REPLICAS),
+                        settings.words(Setting.LOCATION_LABELS),
+                        settings.text(Setting.ISOLATION_LEVEL));
     }
 
-    private List<List<Rule>> applied() {
-        if (segments.size() == 0) {
-            throw new RuleRefused(RuleRefused.Kind.LIST, "no rule left");
-        }
-        List<List<Rule>> all = new ArrayList<>(segments.size());
-        for (int i = 0; i < segments.size(); i++) {
-            List<Rule> left = withoutOverridden(segments.covering(i));
-            String wrong = wrongWith(left);
-            if (!wrong.isEmpty()) {
-                KeySpan span = segments.span(i);
-                throw new RuleRefused(
-                        RuleRefused.Kind.LIST,
-                        wrong + " for range {" + hex(span.start()) + ", " + hex(span.end()) + "}");
-            }
-            all.add(left);
-        }
-        return List.copyOf(all);
+    /**
+     * Returns this set with some rules and groups exactly as they are stored, without validation.
+     *
+     * @param ruleEdits null for a rule that is deleted
+     * @param groupEdits a plain group for one whose settings are deleted
+     */
+    public RuleSet with(Map<Rule.Key, Rule> ruleEdits, Map<String, RuleGroup> groupEdits) {
+        return new RuleSet(this, ruleEdits, groupEdits);
     }
 
-    private static String hex(Bytes key) {
-        return key.toHex().toUpperCase(Locale.ROOT);
+    /** Returns the keys of the rules that the change which made this set has set or deleted. */
+    public Set<Rule.Key> editedRules() {
+        return editedRules;
     }
 
-    private List<Rule> withoutOverridden(List<Rule> ordered) {
-        List<Rule> left = new ArrayList<>(ordered.size());
-        int groupStart = 0;
-        String groupId = null;
-        for (Rule rule : ordered) {
-            if (!rule.groupId().equals(groupId)) {
-                groupId = rule.groupId();
-                if (groups.get(groupId).override()) {
-                    left.clear();
-                }
-                groupStart = left.size();
-            }
-            if (rule.override()) {
-                left.subList(groupStart, left.size()).clear();
-            }
-            left.add(rule);
-        }
-        return List.copyOf(left);
+    /** Returns the ids of the groups that the change which made this set has set or deleted. */
+    public Set<String> editedGroups() {
+        return editedGroups;
     }
 
-    private static String wrongWith(List<Rule> segment) {
-        if (segment.isEmpty()) {
-            return "no rule";
+    /**
+     * Validates all rules.
+     *
+     * @throws RuleRefused if too many overlap, or a range has no rules or not exactly one leader
+     */
+    public void validate() {
+        checkOverlap(0);
+        RuleValidator.validate(index, boundaries, List.of(KeySpan.ALL));
+    }
+
+    private void checkOverlap(int before) {
+        RuleLimits.checkTotal(
+                RuleRefused.Kind.LIST,
+                "rules that overlap at one key",
+                before,
+                boundaries.maxDepth(),
+                RuleLimits.OVERLAP_MAX);
+    }
+
+    /**
+     * Validates the difference between a valid set and this one.
+     *
+     * @param everywhere whether to validate all keys, because {@code old} may be invalid
+     * @throws RuleRefused if a limit is exceeded, or a range has no rules or not exactly one leader
+     */
+    void validate(RuleSet old, boolean everywhere) {
+        RuleRefused.Kind kind = RuleRefused.Kind.LIST;
+        RuleLimits.checkTotal(kind, "rules", old.size(), size(), RuleLimits.RULES_MAX);
+        RuleLimits.checkTotal(
+                kind, "rule groups", old.groupCount(), groupCount(), RuleLimits.RULES_MAX);
+        checkOverlap(old.boundaries.maxDepth());
+        Bytes oldFirst = old.boundaries.first();
+        List<KeySpan> spans =
+                everywhere || oldFirst == null ? List.of(KeySpan.ALL) : atRisk(old, oldFirst);
+        RuleValidator.validate(index, boundaries, spans);
+    }
+
+    /**
+     * Returns the ranges that may have become invalid. Validation reads all rules in them, so the
+     * usual changes of a wide rule, which cannot do that, are left out.
+     */
+    private List<KeySpan> atRisk(RuleSet old, Bytes oldFirst) {
+        List<KeySpan> spans = new ArrayList<>();
+        if (!oldFirst.isEmpty()) {
+            spans.add(new KeySpan(Bytes.EMPTY, oldFirst));
         }
-        long leaders = 0;
-        long voters = 0;
-        for (Rule rule : segment) {
-            leaders += rule.role() == Rule.Role.LEADER ? rule.count() : 0;
-            voters += rule.role() == Rule.Role.VOTER ? rule.count() : 0;
-        }
-        if (leaders > 1) {
-            return "multiple leader replicas";
-        }
-        return leaders + voters < 1 ? "needs at least one leader or voter" : "";
+        rules.addedSince(
+                old.rules,
+                added -> {
+                    if (!harmless(added) && !sameRole(added, old.ranked(added.rule().key()))) {
+                        spans.add(added.span());
+                    }
+                });
+        old.rules.addedSince(
+                rules,
+                removed -> {
+                    boolean needed = removed.rule().role().mayLead() || overrides(removed);
+                    if (needed && !sameRole(removed, ranked(removed.rule().key()))) {
+                        spans.add(removed.span());
+                    }
+                });
+        return spans;
+    }
+
+    /** Whether adding the rule can neither add a leader nor hide the last voter. */
+    private static boolean harmless(RankedRule added) {
+        Rule.Role role = added.rule().role();
+        return role == Rule.Role.VOTER || (role != Rule.Role.LEADER && !overrides(added));
+    }
+
+    private static boolean overrides(RankedRule ranked) {
+        return ranked.rule().override() || ranked.group().override();
+    }
+
+    /** Whether two versions of a rule differ only in how many replicas they put where. */
+    private static boolean sameRole(RankedRule one, RankedRule other) {
+        return other != null
+                && one.compareTo(other) == 0
+                && one.group().equals(other.group())
+                && one.span().equals(other.span())
+                && one.rule().role() == other.rule().role()
+                && one.rule().override() == other.rule().override();
     }
 
     /** Rules for a region; none when they change inside its keys, so that it has to be split. */
@@ -150,69 +225,111 @@ public final class RuleSet {
         return of(region.span());
     }
 
+    /**
+     * Returns the rules that apply to all of {@code span}. There are none either where the stored
+     * rules fail {@link #validate()}, so that nothing is scheduled there.
+     */
     public List<Rule> of(KeySpan span) {
-        int segment = segments.around(span);
-        return segment < 0 ? List.of() : applied.get(segment);
+        List<Rule> applied = new ArrayList<>(4);
+        int groupStart = 0;
+        RankedRule previous = null;
+        for (RankedRule ranked : covering(span)) {
+            if (previous == null || !ranked.inGroupOf(previous)) {
+                if (ranked.group().override()) {
+                    applied.clear();
+                }
+                groupStart = applied.size();
+            }
+            if (ranked.rule().override()) {
+                applied.subList(groupStart, applied.size()).clear();
+            }
+            applied.add(ranked.rule());
+            previous = ranked;
+        }
+        return RuleValidator.isValid(applied) ? Collections.unmodifiableList(applied) : List.of();
+    }
+
+    private List<RankedRule> covering(KeySpan span) {
+        boolean tooDeep =
+                boundaries.maxDepth() > RuleLimits.OVERLAP_MAX
+                        && boundaries.depth(span.start()) > RuleLimits.OVERLAP_MAX;
+        return tooDeep || boundaries.splits(span) ? List.of() : index.at(span.start());
     }
 
     /**
-     * A number that changes with the rules for {@code span}, and only then; 0 when they change
-     * inside it. Sets that did not come of one another have nothing to do with each other here.
+     * Returns a hash that changes with the rules that contain {@code span}; 0 when they change
+     * inside it. It is comparable only between sets that were derived from one another.
      */
     public int stamp(KeySpan span) {
-        int segment = segments.around(span);
-        return segment < 0 ? 0 : stampOf[segment];
+        long hash = 0;
+        for (RankedRule ranked : covering(span)) {
+            hash = (hash + ranked.serial()) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 29;
+        }
+        return hash == 0 ? 0 : Long.hashCode(hash) | Integer.MIN_VALUE;
     }
 
-    /** Where rules apply that did not in {@code old}, or the other way round. */
+    /** Returns the keys of all rules that differ from {@code old}, as sorted disjoint ranges. */
     public List<KeySpan> changedSince(RuleSet old) {
-        Set<KeySpan> changed = new LinkedHashSet<>();
-        for (Rule rule : rules.values()) {
-            Rule before = old.rules.get(rule.key());
-            boolean sameGroup = groups.get(rule.groupId()).equals(old.groups.get(rule.groupId()));
-            if (!rule.equals(before) || !sameGroup) {
-                changed.add(rule.span());
-            }
-        }
-        for (Rule rule : old.rules.values()) {
-            if (!rule.equals(rules.get(rule.key()))) {
-                changed.add(rule.span());
-            }
-        }
-        return List.copyOf(changed);
+        List<KeySpan> changed = new ArrayList<>();
+        rules.addedSince(old.rules, added -> changed.add(added.span()));
+        old.rules.addedSince(rules, removed -> changed.add(removed.span()));
+        return Spans.union(changed);
     }
 
     /** Every rule whose range holds the key, whether it is overridden or not. */
     public List<Rule> at(Bytes key) {
-        int segment = segments.at(key);
-        return segment < 0 ? List.of() : segments.covering(segment);
+        return index.at(key).stream().map(RankedRule::rule).toList();
     }
 
     /** Where rules start or end inside {@code span}. */
     public List<Bytes> splitKeys(KeySpan span) {
-        return segments.cutsOf(span);
+        return boundaries.splitKeys(span);
     }
 
     /** Whether {@link #splitKeys} has any. */
     public boolean splits(KeySpan span) {
-        return segments.cuts(span);
+        return boundaries.splits(span);
     }
 
     /** Null when there is none. */
     public Rule get(String groupId, String id) {
-        return rules.get(new Rule.Key(groupId, id));
+        RankedRule ranked = ranked(new Rule.Key(groupId, id));
+        return ranked == null ? null : ranked.rule();
+    }
+
+    private RankedRule ranked(Rule.Key key) {
+        return rules.find(other -> key.compareTo(other.rule().key()));
+    }
+
+    /** Returns the number of rules. */
+    public int size() {
+        return rules.summary(0);
     }
 
     /** In the order in which they apply. */
     public List<Rule> all() {
-        return rules.values().stream().sorted(order()).toList();
+        return rules.all().stream().sorted().map(RankedRule::rule).toList();
     }
 
     /** In the order in which they apply; none for an unknown group. */
     public List<Rule> ofGroup(String groupId) {
-        return rules.values().stream()
-                .filter(rule -> rule.groupId().equals(groupId))
-                .sorted(order())
+        return withPrefix(groupId, "").stream()
+                .sorted(Comparator.comparingLong(Rule::index))
+                .toList();
+    }
+
+    /** Returns the rules of a group whose ids start with a prefix, ordered by id. */
+    List<Rule> withPrefix(String groupId, String idPrefix) {
+        Rule.Key first = new Rule.Key(groupId, idPrefix);
+        return rules
+                .range(
+                        ranked -> {
+                            Rule.Key key = ranked.rule().key();
+                            return key.startsWith(first) ? 0 : first.compareTo(key);
+                        })
+                .stream()
+                .map(RankedRule::rule)
                 .toList();
     }
 
@@ -221,33 +338,36 @@ public final class RuleSet {
         return groups.get(id);
     }
 
-    /** In the order in which they apply. */
-    public List<RuleGroup> groups() {
-        return groups.values().stream()
-                .sorted(Comparator.comparingInt(RuleGroup::index).thenComparing(RuleGroup::id))
-                .toList();
+    /** Returns the settings of a group, which are the default ones if it is unknown. */
+    public RuleGroup groupOrPlain(String id) {
+        RuleGroup group = groups.get(id);
+        return group == null ? RuleGroup.plain(id) : group;
     }
 
-    Collection<Rule> unordered() {
-        return Collections.unmodifiableCollection(rules.values());
+    public int groupCount() {
+        return groups.size();
+    }
+
+    Set<String> groupIds() {
+        return groups.keySet();
+    }
+
+    /** In the order in which they apply. */
+    public List<RuleGroup> groups() {
+        return groups.values().stream().sorted(Comparator.comparingLong(RuleGroup::index)).toList();
     }
 
     /** Starts a change of several rules and groups at once. */
     public RuleChange change() {
-        return new RuleChange(this, new TreeMap<>(rules), new TreeMap<>(groups));
+        return change(Set.of(), Set.of());
     }
 
     /**
-     * Rules and groups that were kept, as they are: nothing about them is new.
-     *
-     * @throws RuleRefused if a range would be left without rules or without a leader
+     * Starts a change that can also replace and delete stored records which this set lacks because
+     * they cannot be read.
      */
-    public RuleSet restored(Collection<Rule> keptRules, Collection<RuleGroup> keptGroups) {
-        TreeMap<Rule.Key, Rule> byKey = new TreeMap<>();
-        keptRules.forEach(rule -> byKey.put(rule.key(), rule));
-        TreeMap<String, RuleGroup> byId = new TreeMap<>();
-        keptGroups.forEach(group -> byId.put(group.id(), group));
-        return new RuleSet(byKey, byId, this);
+    public RuleChange change(Set<Rule.Key> unreadableRules, Set<String> unreadableGroups) {
+        return new RuleChange(this, unreadableRules, unreadableGroups);
     }
 
     /**
@@ -255,8 +375,8 @@ public final class RuleSet {
      * nobody has changed it by itself.
      */
     public RuleSet following(Settings old, Settings settings) {
-        Rule before = standard(old).get(STANDARD_RULE.groupId(), STANDARD_RULE.id());
-        Rule after = standard(settings).get(STANDARD_RULE.groupId(), STANDARD_RULE.id());
+        Rule before = standardRule(old);
+        Rule after = standardRule(settings);
         Rule rule = get(STANDARD_RULE.groupId(), STANDARD_RULE.id());
         if (after.equals(before)
                 || rule == null
@@ -266,8 +386,9 @@ public final class RuleSet {
                 || !rule.isolationLevel().equals(before.isolationLevel())) {
             return this;
         }
-        return change().set(
-                        rule.spread(after.count(), after.locationLabels(), after.isolationLevel()))
-                .done(rule.createdSeconds());
+        Rule changed =
+                rule.spread(after.count(), after.locationLabels(), after.isolationLevel())
+                        .stamped(rule.version() + 1, rule.createdSeconds());
+        return with(Map.of(STANDARD_RULE, changed), Map.of());
     }
 }

@@ -1,6 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import java.util.ArrayList;
+import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,34 +28,44 @@ public final class AffinityRecords implements RecordReader {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        group(path, value);
+    }
+
+    /** Without an unreadable group, its regions are scheduled like any others. */
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         for (String path : changed) {
             Bytes record = records.get(path);
-            into.cluster()
-                    .affinity()
-                    .follow(
-                            path.substring(GROUPS.length()),
-                            record == null ? null : group(JsonTree.parse(record)));
+            AffinityGroup group = null;
+            try {
+                group = record == null ? null : group(path, record);
+            } catch (IllegalArgumentException e) {
+                into.cluster().failures().invalidRecord(path, e.getMessage());
+            }
+            into.cluster().affinity().follow(path.substring(GROUPS.length()), group);
         }
     }
 
-    private static AffinityGroup group(Object json) {
-        if (!(json instanceof Map<?, ?> fields)) {
-            throw new IllegalArgumentException("an affinity group's record is no object");
-        }
-        List<Long> voters = new ArrayList<>();
-        if (fields.get("voter_store_ids") instanceof List<?> stores) {
-            stores.forEach(store -> voters.add(number(store)));
-        }
+    private static AffinityGroup group(String path, Bytes record) {
+        Map<?, ?> fields = StoredJson.object(record);
+        String id = StoredJson.string(fields, "id");
+        StoredJson.requirePath(path, path(id));
+        Object leader = fields.get("leader_store_id");
         return new AffinityGroup(
-                (String) fields.get("id"),
-                number(fields.get("create_timestamp")),
-                number(fields.get("leader_store_id")),
-                voters);
+                id,
+                StoredJson.integer(fields, "create_timestamp"),
+                leader == null ? 0 : storeId(leader),
+                StoredJson.list(fields, "voter_store_ids").stream()
+                        .map(AffinityRecords::storeId)
+                        .toList());
     }
 
-    private static long number(Object value) {
-        return value instanceof Number number ? number.longValue() : 0;
+    private static long storeId(Object value) {
+        if (value instanceof Long || value instanceof BigInteger) {
+            return ((Number) value).longValue();
+        }
+        throw new IllegalArgumentException("invalid store id: expected an integer");
     }
 
     /** As it is stored, and as the first fields of what is shown. */

@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.pdtoolkit.placement.Change;
@@ -18,8 +20,10 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RegionLabels;
+import org.pdtoolkit.schedule.rule.RuleLimits;
+import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.server.errors.Refusal;
-import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.wire.GroupErrors;
 
 /**
@@ -33,6 +37,8 @@ import org.pdtoolkit.wire.GroupErrors;
 public final class AffinityRequests {
     private static final Pattern ID = Pattern.compile("[-A-Za-z0-9_]{1,64}");
     private static final long MILLIS_PER_SECOND = 1_000;
+    private static final Comparator<KeySpan> BY_KEYS =
+            Comparator.comparing(KeySpan::start).thenComparing(KeySpan::end);
 
     private final LongSupplier unixMillis;
 
@@ -77,15 +83,16 @@ public final class AffinityRequests {
         return rule == null ? List.of() : rule.spans();
     }
 
-    /** Key ranges of all groups, after a change of some. */
+    /** Checks that the new key ranges of some groups overlap no range of any group. */
     private static void requireApart(Cluster cluster, Map<String, List<KeySpan>> changed) {
         record Owned(String group, KeySpan span) {}
         List<Owned> all = new ArrayList<>();
         changed.forEach((id, spans) -> spans.forEach(span -> all.add(new Owned(id, span))));
-        for (AffinityGroups.View view : cluster.affinity().all()) {
-            String id = view.group().id();
-            if (!changed.containsKey(id)) {
-                spans(cluster, id).forEach(span -> all.add(new Owned(id, span)));
+        List<KeySpan> wanted = all.stream().map(Owned::span).toList();
+        for (RegionLabels.Range range : cluster.labels().affinityRanges(wanted)) {
+            String id = cluster.affinity().owner(range.rule());
+            if (id != null && !changed.containsKey(id)) {
+                all.add(new Owned(id, range.span()));
             }
         }
         all.sort(Comparator.comparing(owned -> owned.span().start()));
@@ -102,19 +109,26 @@ public final class AffinityRequests {
         }
     }
 
-    private static void putSpans(String id, List<KeySpan> spans, Change.Writes writes) {
-        String path = LabelRecords.RULES + AffinityGroups.ruleId(id);
-        if (spans.isEmpty()) {
-            writes.delete(path);
-            return;
+    /** Writes the label rules that hold the key ranges of groups; one without ranges is deleted. */
+    private static Change<Void> writeSpans(
+            Cluster cluster, Map<String, List<KeySpan>> groups, Change.Writes writes) {
+        List<String> deleted = new ArrayList<>();
+        List<LabelRule> set = new ArrayList<>();
+        groups.forEach(
+                (id, spans) -> {
+                    String ruleId = AffinityGroups.ruleId(id);
+                    if (spans.isEmpty()) {
+                        deleted.add(ruleId);
+                    } else {
+                        LabelRule.Label label = LabelRule.Label.of(AffinityGroups.LABEL, id);
+                        set.add(new LabelRule(ruleId, 0, List.of(label), spans));
+                    }
+                });
+        try {
+            return LabelRecords.write(cluster, deleted, set, writes).answer(null);
+        } catch (RuleRefused e) {
+            throw content(e.getMessage());
         }
-        LabelRule rule =
-                LabelRule.of(
-                        AffinityGroups.ruleId(id),
-                        AffinityGroups.LABEL,
-                        id,
-                        spans.toArray(new KeySpan[0]));
-        writes.put(path, JsonTree.encode(LabelForm.toJson(rule)));
     }
 
     /**
@@ -145,10 +159,15 @@ public final class AffinityRequests {
                     long seconds = unixMillis.getAsLong() / MILLIS_PER_SECOND;
                     AffinityRecords.write(
                             List.of(new AffinityGroup(id, seconds, 0, List.of())), writes);
-                    putSpans(id, spans, writes);
                 });
         requireApart(cluster, created);
-        return writes.answer(null);
+        int before = cluster.affinity().size();
+        if (!created.isEmpty() && before + created.size() > RuleLimits.RULES_MAX) {
+            throw content(
+                    "the number of affinity groups is %d, expected at most %d"
+                            .formatted(before + created.size(), RuleLimits.RULES_MAX));
+        }
+        return writeSpans(cluster, created, writes);
     }
 
     /**
@@ -164,14 +183,15 @@ public final class AffinityRequests {
                 throw content("affinity group " + id + " has key ranges, use force=true to delete");
             }
         }
+        Map<String, List<KeySpan>> emptied = new TreeMap<>();
         for (String id : ids) {
-            if (!force) {
+            if (!force && !state.cluster().failures().isInvalid(AffinityRecords.path(id))) {
                 requireKnown(state.cluster(), id);
             }
             writes.delete(AffinityRecords.path(id));
-            putSpans(id, List.of(), writes);
+            emptied.put(id, List.of());
         }
-        return writes.answer(null);
+        return writeSpans(state.cluster(), emptied, writes);
     }
 
     /** Adds key ranges to some groups and takes whole ones from others. */
@@ -190,20 +210,23 @@ public final class AffinityRequests {
         remove.forEach(
                 (id, spans) -> {
                     checkChange(cluster, id, spans);
-                    List<KeySpan> left = new ArrayList<>(spans(cluster, id));
-                    if (new HashSet<>(spans).size() < spans.size()) {
+                    Set<KeySpan> removed = new TreeSet<>(BY_KEYS);
+                    removed.addAll(spans);
+                    if (removed.size() < spans.size()) {
                         throw new Refusal(GroupErrors.AFFINITY_EXISTS, id);
                     }
-                    for (KeySpan span : spans) {
-                        if (!left.remove(span)) {
-                            throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
+                    List<KeySpan> left = new ArrayList<>();
+                    for (KeySpan span : spans(cluster, id)) {
+                        if (!removed.remove(span)) {
+                            left.add(span);
                         }
+                    }
+                    if (!removed.isEmpty()) {
+                        throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
                     }
                     changed.put(id, left);
                 });
-        Change.Writes writes = new Change.Writes();
-        changed.forEach((id, spans) -> putSpans(id, spans, writes));
-        return writes.answer(null);
+        return writeSpans(cluster, changed, new Change.Writes());
     }
 
     private static void checkChange(Cluster cluster, String id, List<KeySpan> spans) {

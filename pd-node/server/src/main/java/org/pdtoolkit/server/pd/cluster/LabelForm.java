@@ -1,5 +1,10 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import static org.pdtoolkit.server.pd.cluster.StoredJson.integer;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.list;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.objects;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.string;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,23 +42,43 @@ public final class LabelForm {
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", rule.id());
-        json.put("index", (long) rule.index());
+        json.put("index", rule.index());
         json.put("labels", labels);
         json.put("rule_type", "key-range");
         json.put("data", ranges);
         return json;
     }
 
-    /** A rule as a client sends it, with what is wrong with the form of its key ranges. */
+    /**
+     * Reads a rule as a client sends it and as it is stored, with what is wrong with the form of
+     * its key ranges.
+     *
+     * @throws IllegalArgumentException if another field has the wrong type
+     */
     public static LabelInput input(Map<?, ?> json) {
-        LabelInput input = LabelRecords.input(json);
+        List<LabelInput.Label> labels = new ArrayList<>();
+        for (Map<?, ?> label : objects(list(json, "labels"))) {
+            labels.add(
+                    new LabelInput.Label(
+                            string(label, "key"),
+                            string(label, "value"),
+                            string(label, "ttl"),
+                            string(label, "start_at")));
+        }
+        String misfit = misfit(json.get("data"));
+        List<LabelInput.Span> spans = new ArrayList<>();
+        if (misfit.isEmpty()) {
+            for (Map<?, ?> keys : objects(list(json, "data"))) {
+                spans.add(new LabelInput.Span(string(keys, "start_key"), string(keys, "end_key")));
+            }
+        }
         return new LabelInput(
-                input.id(),
-                input.index(),
-                input.labels(),
-                input.type(),
-                input.spans(),
-                misfit(json.get("data")));
+                string(json, "id"),
+                integer(json, "index"),
+                labels,
+                string(json, "rule_type"),
+                spans,
+                misfit);
     }
 
     private static String misfit(Object data) {

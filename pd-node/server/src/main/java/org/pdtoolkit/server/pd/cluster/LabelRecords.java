@@ -1,20 +1,24 @@
 package org.pdtoolkit.server.pd.cluster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.rule.LabelInput;
+import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.server.rest.JsonTree;
 
-/** Lets the labels of key ranges follow the stored ones. */
+/**
+ * Loads and writes region label rules. A record that cannot be read stops checkers and schedulers
+ * until it is overwritten or deleted, because it may forbid merges or moves.
+ */
 public final class LabelRecords implements RecordReader {
     /** Prefix of the rules, JSON, by id. */
     public static final String RULES = "region_label/";
@@ -22,7 +26,7 @@ public final class LabelRecords implements RecordReader {
     private final LongSupplier wallMillis;
 
     /**
-     * @param wallMillis unix time, by which labels run out
+     * @param wallMillis unix time; the start of a TTL that has no {@code start_at}
      */
     public LabelRecords(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -34,66 +38,68 @@ public final class LabelRecords implements RecordReader {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        rule(path, value);
+    }
+
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
+        Cluster cluster = into.cluster();
         List<String> gone = new ArrayList<>();
         List<LabelRule> set = new ArrayList<>();
         for (String path : changed) {
-            Bytes record = records.get(path);
-            gone.add(path.substring(RULES.length()));
-            if (record != null) {
-                try {
-                    set.add(input(JsonTree.parse(record)).check(wallMillis.getAsLong()));
-                } catch (RuleRefused e) {
-                    // It has run out: nothing is left of it.
-                    continue;
-                }
+            LabelRule rule = StoredJson.orReport(cluster, path, records.get(path), this::rule);
+            if (rule == null) {
+                gone.add(path.substring(RULES.length()));
+            } else {
+                set.add(rule);
             }
         }
-        into.cluster().labels(into.cluster().labels().with(gone, set));
+        cluster.labels(cluster.labels().with(gone, set));
+    }
+
+    private LabelRule rule(String path, Bytes record) {
+        LabelRule rule = LabelForm.input(StoredJson.object(record)).stored(wallMillis.getAsLong());
+        StoredJson.requirePath(path, RULES + rule.id());
+        return rule;
     }
 
     /**
-     * A rule as clients send it and as it is stored.
+     * Adds the writes that delete some rules and set others; a rule that is in both is set.
      *
-     * @throws IllegalArgumentException it is no JSON object
+     * @throws RuleRefused if a limit would be exceeded
      */
-    public static LabelInput input(Object json) {
-        if (!(json instanceof Map<?, ?> rule)) {
-            throw new IllegalArgumentException("a label rule is a JSON object");
-        }
-        List<LabelInput.Label> labels = new ArrayList<>();
-        for (Map<?, ?> label : objects(rule.get("labels"))) {
-            labels.add(
-                    new LabelInput.Label(
-                            text(label, "key"),
-                            text(label, "value"),
-                            text(label, "ttl"),
-                            text(label, "start_at")));
-        }
-        List<LabelInput.Span> spans = new ArrayList<>();
-        for (Map<?, ?> range : objects(rule.get("data"))) {
-            spans.add(new LabelInput.Span(text(range, "start_key"), text(range, "end_key")));
-        }
-        return new LabelInput(
-                text(rule, "id"),
-                rule.get("index") instanceof Number index ? index.intValue() : 0,
-                labels,
-                text(rule, "rule_type"),
-                spans,
-                "");
-    }
-
-    private static List<Map<?, ?>> objects(Object value) {
-        List<Map<?, ?>> objects = new ArrayList<>();
-        if (value instanceof List<?> items) {
-            for (Object item : items) {
-                objects.add(item instanceof Map<?, ?> fields ? fields : Map.of());
+    public static Change.Writes write(
+            Cluster cluster,
+            Collection<String> deleted,
+            Collection<LabelRule> set,
+            Change.Writes writes) {
+        cluster.labels().checkLimits(deleted, set);
+        for (String id : deleted) {
+            if (exists(cluster, id)) {
+                writes.delete(RULES + id);
             }
         }
-        return objects;
+        set.forEach(rule -> put(rule, writes));
+        return writes;
     }
 
-    private static String text(Map<?, ?> fields, String name) {
-        return fields.get(name) instanceof String text ? text : "";
+    /** Returns whether a rule is stored, even if it cannot be read. */
+    public static boolean exists(Cluster cluster, String id) {
+        return cluster.labels().get(id) != null || cluster.failures().isInvalid(RULES + id);
+    }
+
+    /** Adds the writes that remove expired labels, and the rules that have no other label. */
+    static void removeExpired(Cluster cluster, Change.Writes writes) {
+        long now = cluster.unix();
+        for (LabelRule rule : cluster.labels().expired(now)) {
+            rule.at(now)
+                    .ifPresentOrElse(
+                            left -> put(left, writes), () -> writes.delete(RULES + rule.id()));
+        }
+    }
+
+    private static void put(LabelRule rule, Change.Writes writes) {
+        writes.put(RULES + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
     }
 }

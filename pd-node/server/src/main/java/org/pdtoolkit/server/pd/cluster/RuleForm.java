@@ -1,12 +1,15 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import static org.pdtoolkit.server.pd.cluster.StoredJson.flag;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.integer;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.list;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.objects;
+import static org.pdtoolkit.server.pd.cluster.StoredJson.string;
+
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
@@ -77,87 +80,45 @@ public final class RuleForm {
         return json;
     }
 
-    /** A rule that was stored, hence is in order. */
-    static Rule rule(Map<?, ?> json) {
-        RuleInput input = input(json);
-        return new Rule(
-                input.groupId(),
-                input.id(),
-                input.index(),
-                input.override(),
-                new KeySpan(key(input.startKey()), key(input.endKey())),
-                Rule.Role.of(input.role()).orElseThrow(() -> broken(json)),
-                input.witness(),
-                Math.toIntExact(input.count()),
-                input.constraints().stream()
-                        .map(
-                                constraint ->
-                                        new LabelConstraint(
-                                                constraint.key(),
-                                                LabelConstraint.Op.of(constraint.op())
-                                                        .orElseThrow(() -> broken(json)),
-                                                constraint.values()))
-                        .toList(),
-                input.locationLabels(),
-                input.isolationLevel(),
-                input.version(),
-                input.createdSeconds());
-    }
-
-    private static Bytes key(String hex) {
-        return Bytes.wrap(HexFormat.of().parseHex(hex));
-    }
-
-    private static IllegalArgumentException broken(Map<?, ?> json) {
-        return new IllegalArgumentException("a placement rule's record is damaged: " + json);
-    }
-
-    /** A rule as a client sends it. Values of other types count as not given. */
+    /**
+     * Reads a rule as a client sends it and as it is stored.
+     *
+     * @throws IllegalArgumentException if a field has the wrong type
+     */
     public static RuleInput input(Map<?, ?> json) {
         List<RuleInput.Constraint> constraints = new ArrayList<>();
-        if (json.get("label_constraints") instanceof List<?> list) {
-            for (Object item : list) {
-                Map<?, ?> one = item instanceof Map<?, ?> fields ? fields : Map.of();
-                constraints.add(
-                        new RuleInput.Constraint(
-                                text(one, "key"), text(one, "op"), texts(one.get("values"))));
-            }
+        for (Map<?, ?> one : objects(list(json, "label_constraints"))) {
+            constraints.add(
+                    new RuleInput.Constraint(
+                            string(one, "key"), string(one, "op"), strings(one, "values")));
         }
         return new RuleInput(
-                text(json, "group_id"),
-                text(json, "id"),
-                (int) number(json, "index"),
-                Boolean.TRUE.equals(json.get("override")),
-                text(json, "start_key"),
-                text(json, "end_key"),
-                text(json, "role"),
-                Boolean.TRUE.equals(json.get("is_witness")),
-                number(json, "count"),
+                string(json, "group_id"),
+                string(json, "id"),
+                integer(json, "index"),
+                flag(json, "override"),
+                string(json, "start_key"),
+                string(json, "end_key"),
+                string(json, "role"),
+                flag(json, "is_witness"),
+                integer(json, "count"),
                 constraints,
-                texts(json.get("location_labels")),
-                text(json, "isolation_level"),
-                number(json, "version"),
-                number(json, "create_timestamp"));
+                strings(json, "location_labels"),
+                string(json, "isolation_level"),
+                metadata(json, "version"),
+                metadata(json, "create_timestamp"));
     }
 
     public static RuleGroup group(Map<?, ?> json) {
-        return new RuleGroup(
-                text(json, "id"),
-                (int) number(json, "index"),
-                Boolean.TRUE.equals(json.get("override")));
+        return new RuleGroup(string(json, "id"), integer(json, "index"), flag(json, "override"));
     }
 
-    private static String text(Map<?, ?> json, String name) {
-        return json.get(name) instanceof String text ? text : "";
+    /** Reads a number that does not affect placement, so that its type need not be right. */
+    private static long metadata(Map<?, ?> json, String name) {
+        return json.get(name) instanceof Long number ? number : 0;
     }
 
-    private static long number(Map<?, ?> json, String name) {
-        return json.get(name) instanceof Number number ? number.longValue() : 0;
-    }
-
-    private static List<String> texts(Object json) {
-        return json instanceof List<?> list
-                ? list.stream().map(String::valueOf).toList()
-                : List.of();
+    private static List<String> strings(Map<?, ?> json, String name) {
+        return list(json, name).stream().map(String::valueOf).toList();
     }
 }

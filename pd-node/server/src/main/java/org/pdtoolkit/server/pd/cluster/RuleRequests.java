@@ -3,7 +3,6 @@ package org.pdtoolkit.server.pd.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.placement.Change;
@@ -43,7 +42,7 @@ public final class RuleRequests {
     }
 
     private Change<Void> change(Scheduling state, Consumer<RuleChange> edit, Change.Writes writes) {
-        RuleChange change = state.cluster().rules().change();
+        RuleChange change = RuleRecords.change(state.cluster());
         edit.accept(change);
         RuleSet changed = change.done(unixMillis.getAsLong() / 1_000);
         RuleRecords.write(changed, cluster.records(), writes);
@@ -61,17 +60,16 @@ public final class RuleRequests {
     public Change<Void> set(Scheduling state, List<Map<?, ?>> rules) {
         Change.Writes writes = new Change.Writes();
         List<Rule> checked = new ArrayList<>();
+        long replicas = state.cluster().settings().count(Setting.MAX_REPLICAS);
+        long wanted = replicas;
         for (Map<?, ?> json : rules) {
             Rule rule = checked(json, "", state.cluster());
             checked.add(rule);
-            long replicas = state.cluster().settings().count(Setting.MAX_REPLICAS);
-            if (rule.key().equals(RuleSet.STANDARD_RULE) && rule.count() != replicas) {
-                writes.put(
-                        Records.CONFIG,
-                        ConfigDocument.of(cluster.records())
-                                .with(Setting.MAX_REPLICAS, (long) rule.count())
-                                .encode());
-            }
+            wanted = rule.key().equals(RuleSet.STANDARD_RULE) ? rule.count() : wanted;
+        }
+        if (wanted != replicas) {
+            ConfigDocument config = ConfigDocument.of(cluster.records());
+            writes.put(Records.CONFIG, config.with(Setting.MAX_REPLICAS, wanted).encode());
         }
         return change(state, change -> checked.forEach(change::set), writes);
     }
@@ -84,8 +82,8 @@ public final class RuleRequests {
                 Rule rule = checked(operation, "", state.cluster());
                 edits.add(change -> change.set(rule));
             } else if ("del".equals(operation.get("action"))) {
-                String group = Objects.requireNonNullElse((String) operation.get("group_id"), "");
-                String id = Objects.requireNonNullElse((String) operation.get("id"), "");
+                String group = StoredJson.string(operation, "group_id");
+                String id = StoredJson.string(operation, "id");
                 boolean prefix = Boolean.TRUE.equals(operation.get("delete_by_id_prefix"));
                 edits.add(
                         change -> {
@@ -129,8 +127,8 @@ public final class RuleRequests {
 
     private static RuleGroup bundleGroup(Map<?, ?> bundle) {
         return new RuleGroup(
-                bundle.get("group_id") instanceof String id ? id : "",
-                bundle.get("group_index") instanceof Number index ? index.intValue() : 0,
-                Boolean.TRUE.equals(bundle.get("group_override")));
+                StoredJson.string(bundle, "group_id"),
+                StoredJson.integer(bundle, "group_index"),
+                StoredJson.flag(bundle, "group_override"));
     }
 }

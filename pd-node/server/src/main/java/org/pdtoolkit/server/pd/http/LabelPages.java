@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,7 +24,6 @@ import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.GoNumbers;
 import org.pdtoolkit.server.rest.JsonBody;
-import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.PathText;
 import org.pdtoolkit.server.rest.Replies;
@@ -90,12 +92,10 @@ public final class LabelPages implements Pages {
 
     private CompletionStage<HttpReply> changed(
             List<String> deleted, List<LabelRule> set, HttpReply answer) {
-        Change.Writes writes = new Change.Writes();
-        deleted.forEach(id -> writes.delete(LabelRecords.RULES + id));
-        for (LabelRule rule : set) {
-            writes.put(LabelRecords.RULES + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
-        }
-        return cluster.change(state -> writes.answer(answer));
+        return cluster.change(
+                state ->
+                        LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
+                                .answer(answer));
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
@@ -126,13 +126,15 @@ public final class LabelPages implements Pages {
 
     private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
         List<?> ids = JsonBody.list(call, "Go value of type []string");
+        Set<String> sorted = new TreeSet<>();
         for (Object id : ids) {
             if (id != null && !(id instanceof String)) {
                 throw JsonBody.unfit(id, "Go value of type string");
             }
+            sorted.add(id == null ? "" : (String) id);
         }
         return shown(
-                labels -> json(labels.all().stream().filter(r -> ids.contains(r.id())).toList()));
+                labels -> json(sorted.stream().map(labels::get).filter(Objects::nonNull).toList()));
     }
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
@@ -149,7 +151,7 @@ public final class LabelPages implements Pages {
         String id = PathText.decoded(variables.get(0));
         return cluster.change(
                 state -> {
-                    if (state.cluster().labels().get(id) == null) {
+                    if (!LabelRecords.exists(state.cluster(), id)) {
                         throw new Refusal(RequestErrors.LABEL_RULE_UNKNOWN, id);
                     }
                     return new Change.Writes()

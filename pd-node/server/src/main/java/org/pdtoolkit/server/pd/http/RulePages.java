@@ -6,10 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
@@ -21,6 +19,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.server.errors.Refusal;
@@ -35,7 +34,6 @@ import org.pdtoolkit.server.rest.Page;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.PathText;
 import org.pdtoolkit.server.rest.Query;
-import org.pdtoolkit.server.rest.RegexpText;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.wire.RequestErrors;
@@ -123,7 +121,7 @@ public final class RulePages implements Pages {
         List<Rule> own = rules.ofGroup(group.id());
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("group_id", group.id());
-        json.put("group_index", (long) group.index());
+        json.put("group_index", group.index());
         json.put("group_override", group.override());
         json.put("rules", own.isEmpty() ? null : rules(own));
         return json;
@@ -274,11 +272,7 @@ public final class RulePages implements Pages {
 
     private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
         String id = variables.get(0);
-        return shown(
-                rules -> {
-                    RuleGroup group = rules.group(id);
-                    return bundle(rules, group == null ? RuleGroup.plain(id) : group);
-                });
+        return shown(rules -> bundle(rules, rules.groupOrPlain(id)));
     }
 
     private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {
@@ -299,17 +293,14 @@ public final class RulePages implements Pages {
 
     private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
         String id = PathText.decoded(variables.get(0));
-        Predicate<String> which = id::equals;
+        Consumer<RuleChange> edit;
         if (Query.has(call, "regexp")) {
-            try {
-                which = Pattern.compile(id).asPredicate();
-            } catch (PatternSyntaxException e) {
-                throw new Refusal(RequestErrors.REGEXP, RegexpText.of(id, e));
-            }
+            RequestPattern groups = RequestPattern.compile(id);
+            edit = change -> change.deleteBundles(groups);
+        } else {
+            edit = change -> change.deleteBundle(id);
         }
-        Predicate<String> groups = which;
         return changed(
-                state -> requests.change(state, change -> change.deleteBundles(groups)),
-                "Delete group and rules successfully.");
+                state -> requests.change(state, edit), "Delete group and rules successfully.");
     }
 }

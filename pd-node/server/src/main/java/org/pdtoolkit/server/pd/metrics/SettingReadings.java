@@ -68,11 +68,10 @@ final class SettingReadings {
                 "pd_checker_patrol_regions_time",
                 Map.of(),
                 state.patrol().lastRoundMillis() / 1_000.0);
-        put("pd_rule_manager_status", "rule_count", cluster.rules().all().size());
-        put("pd_rule_manager_status", "group_count", cluster.rules().groups().size());
-        put("pd_region_label_status", "rule_count", cluster.labels().all().size());
-        int ranges = cluster.labels().all().stream().mapToInt(rule -> rule.spans().size()).sum();
-        put("pd_region_label_status", "range_count", ranges);
+        put("pd_rule_manager_status", "rule_count", cluster.rules().size());
+        put("pd_rule_manager_status", "group_count", cluster.rules().groupCount());
+        put("pd_region_label_status", "rule_count", cluster.labels().size());
+        put("pd_region_label_status", "range_count", cluster.labels().rangeCount());
     }
 
     private void put(String name, String type, double value) {

@@ -1,0 +1,33 @@
+package org.pdtoolkit.schedule.rule;
+
+import org.pdtoolkit.schedule.region.KeySpan;
+
+/**
+ * A placement rule with its group. The natural order is the one in which rules apply: by group
+ * index, group id, rule index and rule id.
+ *
+ * @param serial unique among the versions of one {@link RuleSet}; changes with rule and group
+ */
+record RankedRule(Rule rule, RuleGroup group, long serial) implements Comparable<RankedRule> {
+    /** Returns a search key that sorts before every rule of the same group. */
+    RankedRule groupStart() {
+        Rule first = Rule.of(group.id(), "", Rule.Role.VOTER, 1).ordered(Long.MIN_VALUE, false);
+        return new RankedRule(first, group, 0);
+    }
+
+    KeySpan span() {
+        return rule.span();
+    }
+
+    boolean inGroupOf(RankedRule other) {
+        return group.id().equals(other.group.id());
+    }
+
+    @Override
+    public int compareTo(RankedRule other) {
+        int order = Long.compare(group.index(), other.group.index());
+        order = order != 0 ? order : group.id().compareTo(other.group.id());
+        order = order != 0 ? order : Long.compare(rule.index(), other.rule.index());
+        return order != 0 ? order : rule.id().compareTo(other.rule.id());
+    }
+}
