@@ -1,5 +1,6 @@
 package org.pdtoolkit.placement;
 
+import org.pdtoolkit.schedule.cluster.PeerIds;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 
@@ -11,6 +12,9 @@ import org.pdtoolkit.bytes.Bytes;
 public interface PdCluster {
     /** The PD cluster id of key {@code /pd/cluster_id}; 0 until known. Unsigned. */
     long clusterId();
+
+    /** Returns the pool that {@link PdIds} allocates from. It is safe for any thread. */
+    PeerIds idPool();
 
     /** Whether the cluster object runs on this leader. */
     boolean bootstrapped();

@@ -8,6 +8,9 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdRestore {
+    /** How many ids are skipped by default when the stored data may be behind the stores. */
+    long ID_MARGIN = 1_000_000_000;
+
     /** What became of a timestamp from outside. */
     enum Lift {
         DONE,

@@ -327,6 +327,24 @@ public sealed interface PlacementEvent {
         }
     }
 
+    /** A store or a record uses an id that this cluster has no record of allocating. */
+    record IdsOvertaken(long seenId, long lastReservedId) implements PlacementEvent {
+        @Override
+        public Severity severity() {
+            return Severity.WARN;
+        }
+
+        @Override
+        public String text() {
+            return "id "
+                    + Long.toUnsignedString(seenId)
+                    + " is in use, but the last reserved id is "
+                    + Long.toUnsignedString(lastReservedId)
+                    + "; allocation continues above it. If PD was restored or rebuilt, ids"
+                    + " allocated since then may be duplicates";
+        }
+    }
+
     /** The cluster was bootstrapped. */
     record ClusterBootstrapped(long storeId, long regionId) implements PlacementEvent {
         @Override

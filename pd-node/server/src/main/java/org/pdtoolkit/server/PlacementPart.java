@@ -180,6 +180,9 @@ final class PlacementPart implements Part {
     /** Takes part in elections from now on. */
     @Override
     public void start() {
+        if (node.config().forceNewCluster()) {
+            driver.skipPossiblyUsedIds();
+        }
         driver.start();
         node.threads().cluster().execute(this::keepPace);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));

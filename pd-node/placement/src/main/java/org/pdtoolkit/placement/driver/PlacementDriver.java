@@ -1,5 +1,11 @@
 package org.pdtoolkit.placement.driver;
 
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdLeadership.MemberDetails;
+import org.pdtoolkit.placement.PdRestore.Lift;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.id.IdPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +61,10 @@ public final class PlacementDriver
     private final ClusterIdentity identity;
     private final Successors successors;
     private final LeaderKv leaderKv;
+    private final IdPool idPool = new IdPool();
+
+    /** Set before the start. */
+    private volatile long idsToSkip;
 
     /** Set before the start. */
     private volatile Duty scheduling = Duty.NONE;
@@ -113,6 +123,14 @@ public final class PlacementDriver
         others = List.copyOf(more);
     }
 
+    /**
+     * Makes the first term skip {@link PdRestore#ID_MARGIN} ids, because the stored data may lack
+     * the last reservations. Call before {@link #start}.
+     */
+    public void skipPossiblyUsedIds() {
+        idsToSkip = ID_MARGIN;
+    }
+
     /** Starts looking for the cluster id, then for a leader. Once. */
     public void start() {
         owner.execute(
@@ -162,9 +180,11 @@ public final class PlacementDriver
                         events,
                         owner,
                         peers,
+                        idPool,
                         scheduling,
                         others,
                         opened -> servingTerm = opened);
+        built.ids.skipInNextTerm(idsToSkip);
         services = built;
         built.start();
     }
@@ -274,6 +294,11 @@ public final class PlacementDriver
     @Override
     public CompletableFuture<Introduction> introduceAllocator(String datacentre) {
         return whileServing(current -> current.allocators.introduce(datacentre));
+    }
+
+    @Override
+    public PeerIds idPool() {
+        return idPool;
     }
 
     @Override

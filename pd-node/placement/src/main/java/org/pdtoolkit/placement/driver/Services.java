@@ -1,5 +1,6 @@
 package org.pdtoolkit.placement.driver;
 
+import org.pdtoolkit.placement.id.IdPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,6 +61,7 @@ final class Services {
             EventSink events,
             Owner owner,
             AllocatorPeers peers,
+            IdPool idPool,
             Duty scheduling,
             List<Duty> others,
             Consumer<ServingTerm> publish) {
@@ -96,7 +98,7 @@ final class Services {
                         this::leaderId,
                         () -> promoted != null && fence.holds(promoted));
         cluster = new ClusterState(kv, time, keys, events, scheduling, this::resign);
-        ids = new IdAllocator(kv, keys.allocId(), events, this::resign);
+        ids = new IdAllocator(kv, keys.allocId(), idPool, events, this::resign);
         records = new MemberRecords(kv, time, keys, consensus.memberId(), config, events);
         List<Duty> duties = new ArrayList<>(List.of(allocators.global, cluster, ids));
         duties.addAll(others);
@@ -160,6 +162,7 @@ final class Services {
         election.tick();
         allocators.global.tick();
         allocators.local.tick();
+        ids.tick();
         records.tick();
         priorities.tick();
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.placement.id;
 
+import java.util.OptionalLong;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,7 +29,8 @@ import org.pdtoolkit.placement.election.Term;
  *
  * <p>The stored value is the last id reserved. A new term reserves a fresh window before it serves,
  * so ids of two terms never meet; up to a window of ids is skipped then. Windows of one term follow
- * each other without a gap, so a batch may span them.
+ * each other without a gap, so a batch may span them. When {@link IdPool} sees an id beyond the
+ * window, the window is moved past it at once, so that the next leader starts above it too.
  *
  * <p>Thread: owner.
  */
@@ -43,16 +45,18 @@ public final class IdAllocator implements Duty {
 
     private final OwnedKv kv;
     private final Bytes key;
+    private final IdPool pool;
     private final EventSink events;
     private final BiConsumer<Term, StepDownReason> resign;
     private final Deque<Request> waiting = new ArrayDeque<>();
 
     private Term term;
 
-    /** Last id given out and last id reserved, unsigned; given <= reserved. */
-    private long given;
+    /** Ids that the next term skips. */
+    private long margin;
 
-    private long reserved;
+    /** Whether this term has a known reason for ids beyond its window, or has logged them. */
+    private boolean overtakingKnown;
 
     /** Mod revision of the stored value; 0 while absent. */
     private long revision;
@@ -60,22 +64,20 @@ public final class IdAllocator implements Duty {
     private boolean reserving;
 
     /**
-     * @param until the last id wanted, whatever their number; 0 for {@code count} ids
+     * @param count 0 only waits until the window has passed all ids in use
      */
-    private record Request(long count, long until, CompletableFuture<Long> answer) {
-        long countAfter(long given) {
-            if (until == 0) {
-                return count;
-            }
-            return Long.compareUnsigned(until, given) <= 0 ? 0 : until - given;
-        }
-    }
+    private record Request(long count, CompletableFuture<Long> answer) {}
 
     /**
      * @param resign ends a term whose guarded write found another one in office
      */
     public IdAllocator(
-            OwnedKv kv, Bytes key, EventSink events, BiConsumer<Term, StepDownReason> resign) {
+            OwnedKv kv,
+            Bytes key,
+            IdPool pool,
+            EventSink events,
+            BiConsumer<Term, StepDownReason> resign) {
+        this.pool = pool;
         this.kv = kv;
         this.key = key;
         this.events = events;
@@ -107,7 +109,7 @@ public final class IdAllocator implements Duty {
         term = entered;
         Bytes written = entered.written(key);
         if (written != null) {
-            given = written.toLong() - WINDOW;
+            open(written.toLong() - WINDOW);
             settled(written.toLong(), entered.revision());
             done.accept(null);
             return;
@@ -127,11 +129,29 @@ public final class IdAllocator implements Duty {
                         done.accept("the stored id is not 8 bytes: " + stored.value());
                         return;
                     }
-                    given = stored == null ? 0 : stored.value().toLong();
-                    reserved = given;
+                    open(stored == null ? 0 : stored.value().toLong());
                     revision = stored == null ? 0 : stored.modRevision();
                     reserveFirst(entered, done);
                 });
+    }
+
+    private void open(long lastOfEarlierTerms) {
+        pool.open(lastOfEarlierTerms);
+        pool.observe(lastOfEarlierTerms + margin);
+        overtakingKnown = margin != 0;
+        margin = 0;
+    }
+
+    /** Makes the next term skip {@code count} ids, which a lost leader may have allocated. */
+    public void skipInNextTerm(long count) {
+        margin = count;
+    }
+
+    /** Extends the window past observed ids, and ahead of callers that cannot wait. */
+    public void tick() {
+        if (!reserving && pool.needsHeadroom()) {
+            reserveFor(WINDOW / 2);
+        }
     }
 
     private void reserveFirst(Term entered, Consumer<String> done) {
@@ -150,6 +170,7 @@ public final class IdAllocator implements Duty {
     @Override
     public void leave() {
         term = null;
+        pool.close();
         reserving = false;
         failAll(new PlacementException(PlacementError.NOT_LEADER_ANYMORE, "stepped down"));
     }
@@ -165,7 +186,7 @@ public final class IdAllocator implements Duty {
         if (term == null || count < 0 || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.failedFuture(refusal(count));
         }
-        Request request = new Request(Math.max(1, count), 0, new CompletableFuture<>());
+        Request request = new Request(Math.max(1, count), new CompletableFuture<>());
         waiting.add(request);
         serve();
         return request.answer();
@@ -179,7 +200,9 @@ public final class IdAllocator implements Duty {
         if (term == null || last < 0 || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.failedFuture(refusal(last < 0 ? -1 : 0));
         }
-        Request request = new Request(0, last, new CompletableFuture<>());
+        pool.observe(last);
+        overtakingKnown = true;
+        Request request = new Request(0, new CompletableFuture<>());
         waiting.add(request);
         serve();
         return request.answer().thenApply(done -> null);
@@ -195,17 +218,29 @@ public final class IdAllocator implements Duty {
     }
 
     private void serve() {
-        while (!reserving && !waiting.isEmpty()) {
+        while (!waiting.isEmpty()) {
             Request next = waiting.getFirst();
-            long left = reserved - given;
-            long count = next.countAfter(given);
-            if (left < count) {
-                reserve((count - left + WINDOW - 1) / WINDOW * WINDOW);
+            OptionalLong last = pool.take(next.count());
+            if (last.isEmpty()) {
+                if (!reserving) {
+                    reserveFor(next.count());
+                }
                 return;
             }
             waiting.removeFirst();
-            given += count;
-            next.answer().complete(given);
+            next.answer().complete(last.getAsLong());
+        }
+    }
+
+    /** Reserves whole windows until {@code count} more ids fit. */
+    private void reserveFor(long count) {
+        if (pool.overtaken() && !overtakingKnown) {
+            overtakingKnown = true;
+            events.accept(new PlacementEvent.IdsOvertaken(pool.highest(), pool.reserved()));
+        }
+        long shortfall = pool.shortfall(count);
+        if (shortfall != 0) {
+            reserve(Long.divideUnsigned(shortfall + WINDOW - 1, WINDOW) * WINDOW);
         }
     }
 
@@ -230,6 +265,7 @@ public final class IdAllocator implements Duty {
 
     /** Reserves {@code count} more ids; an unknown outcome is settled by trying again. */
     private void write(long count, int tries, Consumer<PlacementException> done) {
+        long reserved = pool.reserved();
         long newReserved = reserved + count;
         if (Long.compareUnsigned(newReserved, reserved) <= 0) {
             done.accept(new PlacementException(PlacementError.ID_EXHAUSTED, "id exhausted"));
@@ -277,7 +313,7 @@ public final class IdAllocator implements Duty {
                 Leadership.holds(mine, result.responses().get(0))
                         && stored != null
                         && stored.value().size() == Long.BYTES
-                        && Long.compareUnsigned(stored.value().toLong(), reserved) > 0;
+                        && Long.compareUnsigned(stored.value().toLong(), pool.reserved()) > 0;
         if (ours) {
             settled(stored.value().toLong(), stored.modRevision());
             done.accept(null);
@@ -290,7 +326,7 @@ public final class IdAllocator implements Duty {
     }
 
     private void settled(long newReserved, long newRevision) {
-        reserved = newReserved;
+        pool.extend(newReserved);
         revision = newRevision;
         events.accept(new PlacementEvent.IdsReserved(newReserved));
     }

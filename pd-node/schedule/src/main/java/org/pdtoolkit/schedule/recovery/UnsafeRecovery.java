@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.recovery;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -168,6 +169,7 @@ public final class UnsafeRecovery {
                         "Receive heartbeat from Failed store " + Long.toUnsignedString(storeId));
             }
             if (reported != null && reportedStep == step && reports.containsKey(storeId)) {
+                reported.forEach(this::validate);
                 reports.put(storeId, List.copyOf(reported));
             }
             if (!reports.isEmpty() && missing() == 0) {
@@ -177,6 +179,24 @@ public final class UnsafeRecovery {
             fail(e.getMessage());
         }
         return running() ? plan(storeId) : null;
+    }
+
+    /** Plans are derived from the reported key ranges, and new regions need unused ids. */
+    private void validate(PeerReport report) {
+        Region region = report.region();
+        String problem =
+                cluster.ids().observe(region)
+                        ? RegionValidator.problem(region)
+                        : RegionValidator.ID_TOO_LARGE;
+        if (problem != null) {
+            throw new RecoveryFailure(
+                    "store "
+                            + Long.toUnsignedString(report.storeId())
+                            + " reported invalid region "
+                            + Long.toUnsignedString(region.id())
+                            + ": "
+                            + problem);
+        }
     }
 
     private void checkTime() {

@@ -1,5 +1,9 @@
 package org.pdtoolkit.server.support;
 
+import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdLeadership.MemberDetails;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.id.IdPool;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +56,7 @@ public final class ScriptedPlacement
     public volatile List<String> heldHere = List.of();
 
     private final AtomicLong ids = new AtomicLong();
+    private final IdPool idPool = new IdPool();
     private final AtomicLong timestamps = new AtomicLong(1L << 40);
 
     /** What a timestamp request does; by default it counts up. */
@@ -116,6 +121,11 @@ public final class ScriptedPlacement
     public CompletableFuture<Long> allocateIds(int count) {
         return failure.<CompletableFuture<Long>>map(CompletableFuture::failedFuture)
                 .orElseGet(() -> CompletableFuture.completedFuture(ids.addAndGet(count)));
+    }
+
+    @Override
+    public IdPool idPool() {
+        return idPool;
     }
 
     @Override

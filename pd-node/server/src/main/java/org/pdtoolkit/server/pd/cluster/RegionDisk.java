@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +22,7 @@ import org.pdtoolkit.storage.StorageException;
 /**
  * Keeps the regions' keys and peers on disk, so that a restarted member can tell clients where keys
  * are before the stores have reported. What it loses costs time and nothing else; so a slow or
- * broken disk holds up nobody.
+ * broken disk holds up nobody. Changes that a full disk refuses are retried every second.
  *
  * <p>Thread: any; the disk is read and written on a thread of its own, "region-disk".
  */
@@ -29,6 +30,7 @@ public final class RegionDisk {
     private static final Logger LOG = LogManager.getLogger(RegionDisk.class);
     private static final long PAUSE_MILLIS = 1_000;
     private static final int LOADED_AT_ONCE = 100_000;
+    private static final int WRITTEN_AT_ONCE = 4_096;
     private static final int HEAP_CHECK_EVERY = 10_000;
 
     /** Some 550 bytes live in the heap; the collector needs half as much again. */
@@ -48,6 +50,12 @@ public final class RegionDisk {
     private long loadedCount;
 
     private boolean heapWarned;
+
+    /** Changes taken from {@link #waiting} that are not written yet. Of the thread. */
+    private Map<Long, Optional<Region>> unwritten = new LinkedHashMap<>();
+
+    /** Whether the last write found the disk full. Of the thread. */
+    private boolean full;
 
     /** Gets the regions found on disk; set before the thread starts. */
     private Consumer<List<Region>> found = regions -> {};
@@ -136,7 +144,7 @@ public final class RegionDisk {
         RegionStore.Loaded result =
                 store.load(
                         (id, value) -> {
-                            Region region = decode(value, fields);
+                            Region region = decode(id, value, fields);
                             if (region == null) {
                                 return;
                             }
@@ -189,13 +197,26 @@ public final class RegionDisk {
         return 256 + (regions * REGION_BYTES >> 20);
     }
 
-    private static Region decode(Bytes value, RegionFields fields) {
+    /** Returns null for an invalid region, and deletes it unless a newer change waits. */
+    private Region decode(long id, Bytes value, RegionFields fields) {
+        String problem;
         try {
-            return fields.decode(value);
+            Region region = fields.decode(value);
+            problem = RegionValidator.problem(region);
+            if (problem == null) {
+                return region;
+            }
         } catch (IOException e) {
-            LOG.warn("a region on disk cannot be read: {}", e.getMessage());
-            return null;
+            problem = e.getMessage();
         }
+        LOG.warn(
+                "dropped invalid region {} from the region files: {}",
+                Long.toUnsignedString(id),
+                problem);
+        synchronized (this) {
+            waiting.putIfAbsent(id, Optional.empty());
+        }
+        return null;
     }
 
     /** Lets changes gather. True when there is no next time. */
@@ -212,20 +233,49 @@ public final class RegionDisk {
             mine = waiting;
             waiting = new LinkedHashMap<>();
         }
-        if (mine.isEmpty()) {
+        if (unwritten.isEmpty()) {
+            unwritten = mine;
+        } else {
+            unwritten.putAll(mine);
+        }
+        if (unwritten.isEmpty()) {
             return;
         }
-        List<Write> writes = new ArrayList<>(mine.size());
-        mine.forEach(
-                (id, region) ->
-                        writes.add(new Write(id, region.map(RegionDisk::encoded).orElse(null))));
         try {
-            store.write(writes);
-            store.sync();
-            watchHeap(store.usage().regions());
+            while (!unwritten.isEmpty()) {
+                writeBatch();
+            }
+            if (full) {
+                LOG.info("the disk has room again; all region metadata is written");
+            }
+            full = false;
         } catch (StorageException.Full e) {
-            LOG.warn("{} changes of regions were not written: the disk is full", writes.size());
+            if (!full) {
+                LOG.warn(
+                        "cannot write {} changes of region metadata, retrying every second: {}",
+                        unwritten.size(),
+                        e.getMessage());
+            }
+            full = true;
         }
+        store.sync();
+        watchHeap(store.usage().regions());
+    }
+
+    /** In batches, so that a retry on a full disk costs little however many changes wait. */
+    private void writeBatch() {
+        List<Write> writes = new ArrayList<>();
+        for (Map.Entry<Long, Optional<Region>> change : unwritten.entrySet()) {
+            writes.add(
+                    new Write(
+                            change.getKey(),
+                            change.getValue().map(RegionDisk::encoded).orElse(null)));
+            if (writes.size() == WRITTEN_AT_ONCE) {
+                break;
+            }
+        }
+        store.write(writes);
+        writes.forEach(written -> unwritten.remove(written.id()));
     }
 
     private static Bytes encoded(Region region) {

@@ -1,5 +1,8 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.ByteArrayOutputStream;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
@@ -33,6 +36,9 @@ final class RegionFields {
     /** Fields that are none of the above, one after the other. */
     private Bytes rest = Bytes.EMPTY;
 
+    /** Collects {@link #rest}; null while there is none. */
+    private ByteArrayOutputStream copied;
+
     private PeerFields[] peers = {new PeerFields(), new PeerFields(), new PeerFields()};
 
     /**
@@ -49,6 +55,7 @@ final class RegionFields {
         confVer = 0;
         peerCount = 0;
         rest = Bytes.EMPTY;
+        copied = null;
     }
 
     /**
@@ -59,6 +66,7 @@ final class RegionFields {
     org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
         clear(encoded.toArray());
         read(CodedInputStream.newInstance(message));
+        finish();
         return region(null).build();
     }
 
@@ -89,13 +97,38 @@ final class RegionFields {
                     nextPeer().read(in);
                     in.popLimit(outer);
                 }
-                default -> {
-                    int tagSize = CodedOutputStream.computeTagSize(tag >>> 3);
-                    int from = in.getTotalBytesRead() - tagSize;
-                    in.skipField(tag);
-                    rest = rest.concat(Bytes.copyOf(message, from, in.getTotalBytesRead()));
-                }
+                default -> copyField(tag, in);
             }
+        }
+    }
+
+    /** Checks the fields that were only copied. Call after the last {@link #read}. */
+    void finish() throws InvalidProtocolBufferException {
+        if (copied != null) {
+            byte[] fields = copied.toByteArray();
+            // RegionMessages parses them for every client, and must not fail then.
+            Region.parseFrom(fields);
+            rest = Bytes.wrap(fields);
+        }
+    }
+
+    private void copyField(int tag, CodedInputStream in) throws IOException {
+        if (copied == null) {
+            copied = new ByteArrayOutputStream();
+        }
+        byte[] encodedTag = new byte[CodedOutputStream.computeUInt32SizeNoTag(tag)];
+        CodedOutputStream.newInstance(encodedTag).writeUInt32NoTag(tag);
+        copied.writeBytes(encodedTag);
+        int from = in.getTotalBytesRead();
+        in.skipField(tag);
+        copied.write(message, from, in.getTotalBytesRead() - from);
+    }
+
+    /** Refuses one more entry in a list of peers that has {@code size} already. */
+    static void checkRoomForPeer(int size) throws InvalidProtocolBufferException {
+        if (size >= RegionValidator.PEERS_MAX) {
+            throw new InvalidProtocolBufferException(
+                    "more than " + RegionValidator.PEERS_MAX + " peers in a region");
         }
     }
 
@@ -109,7 +142,8 @@ final class RegionFields {
         }
     }
 
-    private PeerFields nextPeer() {
+    private PeerFields nextPeer() throws InvalidProtocolBufferException {
+        checkRoomForPeer(peerCount);
         if (peerCount == peers.length) {
             peers = Arrays.copyOf(peers, 2 * peerCount);
             for (int i = peerCount; i < peers.length; i++) {

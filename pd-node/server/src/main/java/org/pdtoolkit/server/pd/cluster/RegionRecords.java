@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.schedule.cluster.Cluster;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Set;
@@ -24,22 +26,36 @@ public final class RegionRecords implements RecordReader {
 
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
-        RegionIndex regions = into.cluster().regions();
         for (String path : changed) {
             Bytes record = records.get(path);
-            Region region = record == null ? null : decode(record);
-            if (region != null
-                    && regions.get(region.id()) == null
-                    && regions.scan(region.span(), 1).isEmpty()) {
-                regions.put(region);
+            try {
+                if (record != null) {
+                    add(decode(record), into.cluster());
+                }
+            } catch (IllegalArgumentException e) {
+                into.cluster().failures().invalidRecord(path, e.getMessage());
             }
+        }
+    }
+
+    private static void add(Region region, Cluster cluster) {
+        cluster.ids().observe(region);
+        RegionIndex regions = cluster.regions();
+        if (regions.get(region.id()) == null && regions.scan(region.span(), 1).isEmpty()) {
+            regions.put(region);
         }
     }
 
     private static Region decode(Bytes record) {
         try {
-            return RegionMessages.region(
-                    org.pdtoolkit.wire.metapb.Region.parseFrom(record.asByteBuffer()));
+            Region region =
+                    RegionMessages.region(
+                            org.pdtoolkit.wire.metapb.Region.parseFrom(record.asByteBuffer()));
+            String problem = RegionValidator.problem(region);
+            if (problem != null) {
+                throw new IllegalArgumentException("invalid region: " + problem);
+            }
+            return region;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(
                     "a region's record is damaged: " + e.getMessage(), e);

@@ -81,6 +81,7 @@ public final class RegionReport {
                     in.skipField(tag);
                 }
             }
+            region.finish();
         } catch (InvalidProtocolBufferException e) {
             throw e;
         } catch (IOException e) {
@@ -130,10 +131,14 @@ public final class RegionReport {
             case RegionHeartbeatRequest.LEADER_FIELD_NUMBER -> leader.read(in);
             case RegionHeartbeatRequest.INTERVAL_FIELD_NUMBER -> readInterval(in);
             case RegionHeartbeatRequest.QUERY_STATS_FIELD_NUMBER -> readQueries(in);
-            case RegionHeartbeatRequest.DOWN_PEERS_FIELD_NUMBER ->
-                    downPeers.add(PeerStats.parseFrom(in));
-            case RegionHeartbeatRequest.PENDING_PEERS_FIELD_NUMBER ->
-                    pendingPeers.add(Peer.parseFrom(in));
+            case RegionHeartbeatRequest.DOWN_PEERS_FIELD_NUMBER -> {
+                RegionFields.checkRoomForPeer(downPeers.size());
+                downPeers.add(PeerStats.parseFrom(in));
+            }
+            case RegionHeartbeatRequest.PENDING_PEERS_FIELD_NUMBER -> {
+                RegionFields.checkRoomForPeer(pendingPeers.size());
+                pendingPeers.add(Peer.parseFrom(in));
+            }
             case RegionHeartbeatRequest.REPLICATION_STATUS_FIELD_NUMBER ->
                     replicationStatus = RegionReplicationStatus.parseFrom(in);
             case RegionHeartbeatRequest.BUCKET_META_FIELD_NUMBER ->
@@ -214,14 +219,13 @@ public final class RegionReport {
         return replicationStatus;
     }
 
-    /** All of the report, for what is rare. */
-    public RegionHeartbeatRequest message() {
-        try {
-            return RegionHeartbeatRequest.parseFrom(
-                    message, ExtensionRegistryLite.getEmptyRegistry());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a report that could be read before", e);
-        }
+    /**
+     * Parses the whole report, for error messages.
+     *
+     * @throws InvalidProtocolBufferException if a field that {@link #read} skips is invalid
+     */
+    public RegionHeartbeatRequest message() throws InvalidProtocolBufferException {
+        return RegionHeartbeatRequest.parseFrom(message, ExtensionRegistryLite.getEmptyRegistry());
     }
 
     /**

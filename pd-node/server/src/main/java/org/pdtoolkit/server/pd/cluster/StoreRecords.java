@@ -84,6 +84,7 @@ public final class StoreRecords implements RecordReader {
             cluster.limits().forget(id);
             return;
         }
+        cluster.ids().observe(id);
         Store store = cluster.stores().get(id);
         if (store == null) {
             store = new Store(info);

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.server.pd.cluster.RegionMessages;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.pdtoolkit.bytes.Bytes;
@@ -42,6 +43,9 @@ public final class BootstrapCalls implements PdCalls {
         }
         long clusterId = cluster.clusterId();
         BootstrapCheck.check(clusterId, request);
+        if (!cluster.idPool().observe(RegionMessages.region(request.getRegion()))) {
+            throw HeaderError.of(ErrorCatalogue.ID_EXHAUSTED);
+        }
         Cluster founded =
                 Cluster.newBuilder()
                         .setId(clusterId)

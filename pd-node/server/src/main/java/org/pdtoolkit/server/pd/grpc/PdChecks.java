@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.schedule.cluster.PeerIds;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -42,6 +43,10 @@ public final class PdChecks {
 
     long clusterId() {
         return cluster.clusterId();
+    }
+
+    PeerIds idPool() {
+        return cluster.idPool();
     }
 
     boolean bootstrapped() {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
@@ -148,10 +149,14 @@ public final class RegionFollower implements AutoCloseable {
             List<Region> regions = SyncMessages.regions(message);
             boolean first = !inStep && !everything && message.getStartIndex() == 0;
             everything = !regions.isEmpty() && (everything || first);
+            // A leader of an earlier release passes malformed regions on.
+            List<Region> valid =
+                    regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
+            valid.forEach(identity.idPool()::observe);
             if (everything) {
-                cluster.follow(regions, () -> {});
+                cluster.follow(valid, () -> {});
             } else {
-                cluster.follow(regions, () -> changed(message.getStartIndex(), regions));
+                cluster.follow(valid, () -> changed(message.getStartIndex(), regions));
             }
         }
 

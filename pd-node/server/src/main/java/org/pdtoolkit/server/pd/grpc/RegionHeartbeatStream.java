@@ -1,5 +1,9 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.server.pd.cluster.RegionMessages;
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.schedule.region.Region;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -41,6 +45,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private static final int AT_ONCE = 32;
 
     private final PdChecks checks;
+    private final PeerIds ids;
     private final PdScheduling cluster;
     private final StoreDirectory stores;
     private final StoreStreams streams;
@@ -68,6 +73,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             ServerCallStreamObserver<RegionHeartbeatResponse> client,
             Optional<WireStream> wire) {
         this.checks = checks;
+        this.ids = checks.idPool();
         this.cluster = cluster;
         this.stores = stores;
         this.streams = streams;
@@ -147,15 +153,21 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         }
         try {
             report.read(message);
+            handleReport();
         } catch (InvalidProtocolBufferException e) {
             end(Status.INTERNAL.withDescription("invalid region heartbeat: " + e.getMessage()));
-            return;
         }
+    }
+
+    private void handleReport() throws InvalidProtocolBufferException {
         Optional<Status> refusal = checks.reportRefusal(report.clusterId());
         if (refusal.isPresent()) {
             end(refusal.get());
             return;
         }
+        Region region = report.region(cluster.regions().get(report.regionId()));
+        // Before the checks: the ids in a refused report are in use too.
+        boolean idsAccepted = ids.observe(region);
         long storeId = report.storeId();
         if (!stores.knows(storeId)) {
             end(ClusterErrors.REPORT_STORE_NOT_FOUND.status(Long.toUnsignedString(storeId)));
@@ -174,11 +186,27 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
                     whole.getLeader(),
                     ClusterErrors.REPORT_WITHOUT_PEERS.text(GoText.trimmed(whole.getRegion())));
         } else {
-            if (report.replicationStatus() != null) {
-                replication.regionReported(report.regionId(), report.replicationStatus());
-            }
-            cluster.report(report.region(cluster.regions().get(report.regionId())));
+            submit(
+                    region,
+                    idsAccepted ? RegionValidator.problem(region) : RegionValidator.ID_TOO_LARGE);
         }
+    }
+
+    /**
+     * @param problem why the region is refused; null if it is valid
+     */
+    private void submit(Region region, String problem) {
+        if (problem != null) {
+            String text = "id:" + Long.toUnsignedString(region.id()) + ": " + problem;
+            streams.refused(
+                    RegionMessages.peer(region.leader()), ClusterErrors.REPORT_INVALID.text(text));
+            return;
+        }
+        if (report.replicationStatus() != null) {
+            ids.observe(report.replicationStatus().getStateId());
+            replication.regionReported(region.id(), report.replicationStatus());
+        }
+        cluster.report(region);
     }
 
     private void bind(long storeId) {

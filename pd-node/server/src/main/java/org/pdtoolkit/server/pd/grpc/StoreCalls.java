@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.schedule.region.RegionValidator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
@@ -88,6 +89,10 @@ public final class StoreCalls implements PdCalls {
 
     private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
         Store store = request.hasStore() ? request.getStore() : null;
+        long id = request.getStore().getId();
+        if (!identity.idPool().observe(id) && !stores.knows(id)) {
+            throw new Refusal(ClusterErrors.STORE_INVALID, RegionValidator.ID_TOO_LARGE);
+        }
         return cluster.change(state -> registration.decide(store))
                 .thenCompose(done -> replication.status())
                 .thenApply(
@@ -100,6 +105,9 @@ public final class StoreCalls implements PdCalls {
             throw new Refusal(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
         }
         long id = request.getStats().getStoreId();
+        // Before the checks: a store that joined after a backup is unknown to the restored cluster.
+        identity.idPool().observe(id);
+        identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
         if (stores.removed(id)) {
             throw new Refusal(ClusterErrors.STORE_REMOVED);
         }

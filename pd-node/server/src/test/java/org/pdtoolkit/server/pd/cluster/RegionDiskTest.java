@@ -3,6 +3,8 @@ package org.pdtoolkit.server.pd.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.pdtoolkit.storage.RegionStore.Write;
+import java.util.concurrent.CountDownLatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -92,6 +94,48 @@ class RegionDiskTest {
         assertEquals(region(2, "", "m", 2).span(), back.span());
         assertEquals(new Epoch(2, 1), back.epoch());
         assertEquals(List.of(Peer.voter(20, 1)), back.peers());
+    }
+
+    @Test
+    void changesThatAFullDiskRefusedAreWrittenWhenThereIsRoom() throws Exception {
+        CountDownLatch refused = new CountDownLatch(1);
+        CountDownLatch room = new CountDownLatch(1);
+        Shelf shelf =
+                new Shelf() {
+                    @Override
+                    public void write(List<Write> writes) {
+                        if (room.getCount() > 0) {
+                            super.write(writes.subList(0, writes.size() / 2));
+                            refused.countDown();
+                            throw new StorageException.Full("no space left on device", null);
+                        }
+                        super.write(writes);
+                    }
+                };
+        RegionDisk disk = new RegionDisk(shelf);
+        for (int id = 1; id <= 10_000; id++) {
+            disk.put(region(id, "k" + id, "k" + id + "z", 1));
+        }
+        disk.start(regions -> {});
+        assertTrue(refused.await(60, TimeUnit.SECONDS));
+        disk.put(region(1, "k1", "k1z", 2));
+        disk.delete(region(2, "k2", "k2z", 1));
+        room.countDown();
+        disk.stop(60_000);
+        assertEquals(9_999, shelf.regions.size());
+        assertEquals(new Epoch(2, 1), stored(shelf).get(0).epoch(), "the later change wins");
+    }
+
+    @Test
+    void malformedRegionsOnDiskAreDroppedAndDeleted() throws Exception {
+        Shelf shelf = new Shelf();
+        for (Region region :
+                List.of(region(1, "", "a", 3), region(2, "c", "a", 3), region(3, "d", "d", 3))) {
+            shelf.regions.put(region.id(), Bytes.wrap(RegionFields.encode(region)));
+        }
+        shelf.regions.put(4L, Bytes.wrap(new byte[] {0x08, 4, 0x32, 1, 0x0a}));
+        assertEquals(List.of(1L), stored(shelf).stream().map(Region::id).toList());
+        assertEquals(List.of(1L), List.copyOf(shelf.regions.keySet()));
     }
 
     /** Of scripts/lib.sh: 1,536 MiB, of which the JVM counts one survivor space out. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.MethodSource;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.CallOptions;
@@ -258,6 +260,66 @@ class ClusterCallsTest {
         assertFalse(at("x").hasRegion(), "the leader knows that there is none");
         store.onCompleted();
         assertEquals("EOF", answers.end().getDescription());
+    }
+
+    static Stream<RegionHeartbeatRequest> malformedReports() {
+        RegionHeartbeatRequest.Builder twoPeersOnAStore = report(3, "m", "", 9, 1).toBuilder();
+        twoPeersOnAStore.getRegionBuilder().addPeers(peer(33, 2));
+        RegionHeartbeatRequest.Builder lastPeerId = report(3, "m", "", 9, 1).toBuilder();
+        lastPeerId.getRegionBuilder().addPeers(peer(-1, 3));
+        return Stream.of(
+                report(3, "z", "a", 9, 1),
+                report(2, "z", "a", 9, 1),
+                report(3, "c", "c", 9, 1),
+                report(-1, "m", "", 9, 1),
+                twoPeersOnAStore.build(),
+                lastPeerId.build());
+    }
+
+    @ParameterizedTest
+    @MethodSource("malformedReports")
+    void aMalformedRegionIsRefusedAndLeavesTheIndexAlone(RegionHeartbeatRequest malformed)
+            throws Exception {
+        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        StreamObserver<RegionHeartbeatRequest> store =
+                PDGrpc.newStub(channel).regionHeartbeat(answers);
+        store.onNext(report(2, "", "m", 5, 1));
+        store.onNext(malformed);
+        String message = answers.next().getHeader().getError().getMessage();
+        assertTrue(message.startsWith("invalid request region, id:"), message);
+        assertEquals(1, cluster.regions().size());
+        assertEquals(report(2, "", "m", 5, 1).getRegion(), at("c").getRegion());
+    }
+
+    @Test
+    void aRegionThatCouldNotBeSentToClientsIsNotParsed() {
+        // Region 2 with field 6, encryption_meta, holding a truncated message.
+        byte[] damaged = {0x12, 5, 0x08, 2, 0x32, 1, 0x0a};
+        assertThrows(InvalidProtocolBufferException.class, () -> new RegionReport().read(damaged));
+        RegionHeartbeatRequest.Builder crowded = report(2, "", "", 5, 1).toBuilder();
+        for (long store = 3; store <= 257; store++) {
+            crowded.getRegionBuilder().addPeers(peer(100 + store, store));
+        }
+        byte[] tooManyPeers = crowded.build().toByteArray();
+        assertThrows(
+                InvalidProtocolBufferException.class, () -> new RegionReport().read(tooManyPeers));
+    }
+
+    @Test
+    void idsOfRefusedRequestsAreObservedToo() throws Exception {
+        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        PDGrpc.newStub(channel).regionHeartbeat(answers).onNext(report(700, "", "", 5, 9));
+        assertEquals("invalid store ID 9, not found", answers.end().getDescription());
+        assertEquals(7_002, placement.idPool().highest());
+        StoreHeartbeatRequest.Builder unknown =
+                StoreHeartbeatRequest.newBuilder().setHeader(HEADER);
+        unknown.getStatsBuilder().setStoreId(8_000);
+        assertTrue(pd.storeHeartbeat(unknown.build()).getHeader().hasError());
+        assertEquals(8_000, placement.idPool().highest());
+        PutStoreRequest.Builder lastId = PutStoreRequest.newBuilder().setHeader(HEADER);
+        lastId.getStoreBuilder().setId(-1).setAddress("last").setVersion("8.5.0");
+        assertTrue(pd.putStore(lastId.build()).getHeader().hasError());
+        assertFalse(stores.knows(-1));
     }
 
     /** After a pause the leader mostly goes on leading; stores need not connect anew. */

@@ -1,0 +1,41 @@
+package org.pdtoolkit.schedule.region;
+
+import java.util.List;
+
+/**
+ * Rejects regions that {@link RegionIndex} cannot hold. Every source of regions calls it first:
+ * heartbeats, the leader's sync stream, the region files, stored records and recovery reports.
+ */
+public final class RegionValidator {
+    /** Far above any replica count; it bounds the work that is quadratic in a region's peers. */
+    public static final int PEERS_MAX = 256;
+
+    /** The reason for refusing a request whose id the id pool has ignored. */
+    public static final String ID_TOO_LARGE =
+            "an id is too close to 2^64 to have been allocated by PD; get ids from AllocID";
+
+    private RegionValidator() {}
+
+    /** Returns why the region is malformed, or null if it is valid. */
+    public static String problem(Region region) {
+        if (region.id() == 0) {
+            return "the region id is 0";
+        }
+        if (!region.endKey().isEmpty() && region.startKey().compareTo(region.endKey()) >= 0) {
+            return "start_key is not below end_key";
+        }
+        List<Peer> peers = region.peers();
+        if (peers.size() > PEERS_MAX) {
+            return "more than " + PEERS_MAX + " peers";
+        }
+        for (int i = 1; i < peers.size(); i++) {
+            long storeId = peers.get(i).storeId();
+            for (int k = 0; k < i; k++) {
+                if (peers.get(k).storeId() == storeId) {
+                    return "two peers on store " + Long.toUnsignedString(storeId);
+                }
+            }
+        }
+        return null;
+    }
+}
