@@ -94,7 +94,10 @@ find_node_flags() {
     # The other members wait 0.7 seconds for a leader that is silent. With a million regions a full
     # collection of the parallel collector takes longer; G1 needs none, and keeps its pauses near 0.1.
     # Left to itself it would take half as much memory again.
-    local defaults="-Xms256m -Xmx1536m -XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:GCTimeRatio=4"
+    local defaults="-XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:GCTimeRatio=4"
+    # The heap may grow to half the memory of the machine or container. Compressed references cap it
+    # near 30 GiB; the node's estimates of its memory assume them.
+    defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
     defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
     # Large pages shorten the median time for a timestamp, for 30 MB more of memory. A JVM that cannot
     # have them says so aloud.

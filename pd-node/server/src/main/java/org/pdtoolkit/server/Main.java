@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.MemberRemovedException;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.DiscoverySettings;
@@ -135,6 +136,7 @@ public final class Main {
 
     /** A data directory that has been used stays what it is, whatever the configuration says. */
     private static AutoCloseable start(NodeConfig config, ServiceManager manager) {
+        EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());
         boolean proxy =

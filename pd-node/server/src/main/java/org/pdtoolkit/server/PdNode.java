@@ -19,6 +19,7 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.peer.PeerTransport;
 import org.pdtoolkit.member.start.CompactionPolicy;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
@@ -92,12 +93,16 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         NodeRuntime runtime = NodeRuntime.open(options, coldStarts, onFatal);
         NodeThreads threads = NodeThreads.start(onFatal);
         try {
+            EtcdLayout.mark(config.dataDir());
             MetricRegistry metrics = new MetricRegistry();
             ProcessMetrics.register(metrics);
             NodeSetup setup = new NodeSetup(config, runtime, threads, tls, metrics);
             return start(setup, build.apply(setup));
         } catch (BindException e) {
             throw stopped(runtime, threads, new NodeStartException(e.getMessage(), e));
+        } catch (IOException e) {
+            String reason = "cannot write to the data directory " + config.dataDir() + ": " + e;
+            throw stopped(runtime, threads, new NodeStartException(reason, e));
         } catch (RuntimeException e) {
             throw stopped(runtime, threads, e);
         }

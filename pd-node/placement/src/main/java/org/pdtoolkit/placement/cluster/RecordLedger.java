@@ -25,6 +25,7 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
  * Keeps the records of the cluster during one term: loads them, writes them one change after the
@@ -139,18 +140,22 @@ final class RecordLedger {
     }
 
     private RecordWriter.Journal replace(List<KeyValue> pairs) {
+        Failures failures = scheduling.cluster().failures();
         KeyRange writers = writer.ownKeys();
         List<KeyValue> own = new ArrayList<>();
         Map<String, Bytes> found = new HashMap<>();
         for (KeyValue pair : pairs) {
+            String path = keys.path(pair.key());
             if (writers.contains(pair.key())) {
                 own.add(pair);
+            } else if (keys.of(path).equals(pair.key())) {
+                found.put(path, pair.value());
             } else {
-                found.put(keys.path(pair.key()), pair.value());
+                failures.invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
             }
         }
         RecordWriter.Journal journal =
-                writer.open(own, e -> scheduling.cluster().failures().report("records", e));
+                writer.open(own, e -> failures.report("records", e));
         Records now = Records.of(found);
         for (RecordWriter.Staged staged : journal.batches()) {
             now = now.with(staged.batch().writes());

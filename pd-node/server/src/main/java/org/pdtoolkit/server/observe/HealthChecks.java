@@ -87,11 +87,16 @@ public final class HealthChecks {
                 return done(true, "ALARM " + alarm);
             }
         }
-        if (!serializable && consensus.leaderId() == 0) {
-            return done(true, "RAFT NO LEADER");
-        }
-        return read(serializable ? PROBE.asSerializable() : PROBE)
-                .thenApply(failure -> failure.map(text -> "RANGE ERROR:" + text));
+        return serializable ? rangeFailure(PROBE.asSerializable()) : quorumFailure();
+    }
+
+    /** Returns why this member cannot reach a quorum, at once if it has no leader. */
+    public CompletionStage<Optional<String>> quorumFailure() {
+        return consensus.leaderId() == 0 ? done(true, "RAFT NO LEADER") : rangeFailure(PROBE);
+    }
+
+    private CompletionStage<Optional<String>> rangeFailure(Op.Range probe) {
+        return read(probe).thenApply(failure -> failure.map(text -> "RANGE ERROR:" + text));
     }
 
     private CompletionStage<Optional<String>> read(Op.Range probe) {

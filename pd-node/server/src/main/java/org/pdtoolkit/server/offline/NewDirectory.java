@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
@@ -163,6 +164,7 @@ final class NewDirectory implements AutoCloseable {
                             + kept
                             + "); nothing was published. Check the disk and its kernel messages");
         }
+        EtcdLayout.mark(data);
         DurableFiles.rename(data, target);
         DurableFiles.syncDirectory(target.getParent());
         return given;

@@ -33,6 +33,7 @@ public final class ServiceManager {
     private String told = "";
     private boolean ready;
     private boolean mute;
+    private volatile Service service;
     private volatile boolean stopping;
 
     private ServiceManager(NotifySocket socket, long timeoutMillis) {
@@ -64,20 +65,25 @@ public final class ServiceManager {
     /**
      * The node has done all that it can do alone, and waits for others. To systemd it has started:
      * a script that starts the members one after the other would otherwise never come to the next.
+     * systemd starts its watchdog at READY, so it is fed from here on.
      */
     public void waiting(String state) {
-        tell(state, true);
+        started(state);
     }
 
-    /** The node has started; from now on it is looked at. */
-    public void started(Service service) {
+    /** Sends READY, and from now on the service's state and, while it is alive, WATCHDOG. */
+    public synchronized void started(Service started) {
         if (socket == null) {
             return;
         }
-        tell(service.state(), true);
-        Thread thread = new Thread(() -> watch(service), "service-manager");
-        thread.setDaemon(true);
-        thread.start();
+        boolean first = service == null;
+        service = started;
+        sendState();
+        if (first) {
+            Thread thread = new Thread(this::watch, "service-manager");
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
     /** The same of a node that does nothing by itself, and so is never stuck. */
@@ -124,12 +130,12 @@ public final class ServiceManager {
         send("STOPPING=1", "STATUS=stops");
     }
 
-    private void watch(Service service) {
+    private void watch() {
         long pause = timeoutMillis / BEATS_PER_TIMEOUT;
         long look = timeoutMillis == 0 ? LOOK_MILLIS : Math.min(LOOK_MILLIS, Math.max(1, pause));
         long next = System.nanoTime();
         while (!stopping) {
-            tell(service.state(), false);
+            sendState();
             if (timeoutMillis > 0 && System.nanoTime() - next >= 0) {
                 next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
                 if (service.alive(timeoutMillis / 2)) {
@@ -146,9 +152,10 @@ public final class ServiceManager {
         }
     }
 
-    private synchronized void tell(String state, boolean started) {
+    private synchronized void sendState() {
+        String state = service.state();
         List<String> lines = new ArrayList<>();
-        if (started && !ready) {
+        if (!ready) {
             ready = true;
             lines.add("READY=1");
         }

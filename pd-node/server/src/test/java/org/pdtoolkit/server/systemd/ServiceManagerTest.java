@@ -104,6 +104,21 @@ class ServiceManagerTest {
         }
     }
 
+    /** Discovery and join last as long as the other members take to start. */
+    @Test
+    void theWatchdogIsFedWhileTheNodeWaitsForOtherMembers() {
+        try (NotifyListener systemd = listen()) {
+            manage(systemd, "40000");
+
+            manager.waiting("looks for others");
+
+            for (int i = 0; i < 3; i++) {
+                systemd.await("WATCHDOG=1", PATIENCE);
+                systemd.forget();
+            }
+        }
+    }
+
     /** A container's systemd may listen at a name that stands in no file system. */
     @Test
     void aNameWithoutAFileWillDo() {

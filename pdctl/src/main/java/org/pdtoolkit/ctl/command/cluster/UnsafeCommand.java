@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** {@code unsafe}: brings regions back whose majority is lost, at the price of some data. */
+/** {@code unsafe}: recovers regions without a quorum and deletes invalid records; both lose data. */
 public final class UnsafeCommand {
     private static final String RECOVERY = "/pd/api/v1/admin/unsafe/remove-failed-stores";
 
@@ -55,7 +55,30 @@ public final class UnsafeCommand {
                         .with(
                                 Node.command("abort", "Breaks it off.", UnsafeCommand::abort)
                                         .example("pdctl unsafe remove-failed-stores abort"));
-        return Node.group("unsafe", "Recovers from the loss of too many stores.").with(recovery);
+        return Node.group("unsafe", "Recovers from lost stores and invalid records.")
+                .with(recovery)
+                .with(deleteRecordNode());
+    }
+
+    private static Node deleteRecordNode() {
+        return Confirmation.flag(
+                        Node.command(
+                                "delete-record",
+                                "Deletes a stored record that the leader cannot read.",
+                                UnsafeCommand::deleteRecord))
+                .argument("PATH", "the record, as 'pdctl doctor' names it")
+                .about(
+                        "Only a record that is marked invalid can be deleted. Scheduling continues"
+                                + " without it, so set a placement rule again instead of deleting"
+                                + " it if its replicas are still needed. PD has no such command.")
+                .example("pdctl unsafe delete-record region_label/orders");
+    }
+
+    private static void deleteRecord(Invocation call) {
+        String path = call.arguments().get(0);
+        Confirmation.ask(call, "the record " + path + " will be deleted", "delete");
+        String target = "/pd/api/v1/admin/invalid-record?path=" + Pages.segment(path);
+        Deeds.show(call, call.client().delete("delete the record", target));
     }
 
     private static void run(Invocation call) {

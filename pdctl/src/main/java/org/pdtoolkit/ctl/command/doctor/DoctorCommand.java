@@ -18,8 +18,9 @@ public final class DoctorCommand {
                         "Looks for what is wrong and says what to do.",
                         DoctorCommand::run)
                 .about(
-                        "It asks each member for its clock, disk, swap, certificate, URLs and"
-                                + " version, and the cluster for quorum, stores and replicas. It"
+                        "It asks each member for its clock, disk, swap, certificate, URLs, version"
+                                + " and internal errors, and the cluster for quorum, stores,"
+                                + " replicas and stored records that cannot be read. It"
                                 + " changes nothing. The exit code is 9 when a check failed;"
                                 + " warnings leave it 0.")
                 .example("pdctl doctor", "pdctl doctor -o json");
@@ -32,6 +33,7 @@ public final class DoctorCommand {
         new MemberChecks(call.settings().connection(), members, checkup).run();
         new UrlChecks(call.settings().connection(), members, checkup).run();
         new ClusterChecks(client, members, checkup).run();
+        new FailureChecks(call.settings().connection(), members, checkup).run();
         // A check takes a member that was not waited for as one that does not answer.
         Cancellation.check();
         call.show(checkup);

@@ -125,13 +125,17 @@ public final class ReadyPages implements Pages {
                 });
     }
 
-    /** The older form of one of the checks. */
+    /**
+     * Responds with 200 if the regions are loaded and a quorum confirms a read. PD does not check
+     * the quorum here, because it serves no request before it has had one.
+     */
     private CompletionStage<HttpReply> ready(HttpCall call, List<String> variables) {
         return knowledge
                 .get()
-                .thenApply(
-                        known -> {
-                            int status = known.ready() ? 200 : 500;
+                .thenCombine(
+                        checks.quorumFailure(),
+                        (known, noQuorum) -> {
+                            int status = known.ready() && noQuorum.isEmpty() ? 200 : 500;
                             if (!Query.has(call, "verbose")) {
                                 return HttpReply.empty(status);
                             }

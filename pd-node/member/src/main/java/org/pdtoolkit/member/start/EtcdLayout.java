@@ -1,0 +1,96 @@
+package org.pdtoolkit.member.start;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.StorageFormat;
+
+/**
+ * Keeps the data directories of pd-node and of PD or etcd apart. Each program would take the
+ * other's directory for an empty one and bootstrap a cluster with a new id, at which TiKV panics.
+ *
+ * <p>pd-node refuses a directory with the files of PD or etcd. Its own directories hold a text file
+ * in place of etcd's first WAL segment, on which pd-server and etcd fail. tidb-operator also looks
+ * for {@code member/wal} to tell a restart from a first start.
+ */
+public final class EtcdLayout {
+    private static final String WAL_DIRECTORY = "member/wal";
+    private static final String MARKER = WAL_DIRECTORY + "/0000000000000000-0000000000000000.wal";
+    private static final byte[] MARKER_CONTENT =
+            ("This is a data directory of pd-node. This file is not a WAL segment: it makes"
+                            + " pd-server and etcd fail here instead of bootstrapping a new"
+                            + " cluster. Do not delete it.\n")
+                    .getBytes(StandardCharsets.US_ASCII);
+
+    /** What PD and etcd write beside the WAL. etcd's {@code --wal-dir} may be elsewhere. */
+    private static final List<String> FOREIGN = List.of("member/snap", "region-meta", "hot-region");
+
+    private EtcdLayout() {}
+
+    /**
+     * Checks a data directory before anything is written to it. One that pd-node has formatted
+     * passes, because a failed start of pd-server leaves some of its files behind.
+     *
+     * @throws NodeStartException the directory belongs to PD or etcd
+     */
+    public static void refuseForeign(Path dataDir) {
+        try {
+            Optional<Path> found = foreignFile(dataDir);
+            if (found.isPresent() && StorageFormat.of(dataDir).isEmpty()) {
+                throw new NodeStartException(
+                        dataDir
+                                + " is a data directory of pd-server or etcd (it has "
+                                + dataDir.relativize(found.get())
+                                + "), which pd-node cannot read. Starting here would bootstrap a"
+                                + " new cluster with another id. Nothing was changed: start"
+                                + " pd-server or etcd on it again, or give pd-node its own"
+                                + " --data-dir");
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot read the data directory " + dataDir + ": " + e, e);
+        }
+    }
+
+    private static Optional<Path> foreignFile(Path dataDir) throws IOException {
+        Optional<Path> found =
+                FOREIGN.stream().map(dataDir::resolve).filter(Files::exists).findFirst();
+        if (found.isPresent()) {
+            return found;
+        }
+        for (Path segment : segments(dataDir)) {
+            if (!isMarker(segment)) {
+                return Optional.of(segment);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<Path> segments(Path dataDir) throws IOException {
+        Path wal = dataDir.resolve(WAL_DIRECTORY);
+        if (!Files.isDirectory(wal)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(wal)) {
+            return files.filter(file -> file.toString().endsWith(".wal")).toList();
+        }
+    }
+
+    private static boolean isMarker(Path segment) throws IOException {
+        return Files.size(segment) == MARKER_CONTENT.length
+                && Arrays.equals(Files.readAllBytes(segment), MARKER_CONTENT);
+    }
+
+    /** Writes the marker into a data directory of pd-node. Never overwrites a WAL segment. */
+    public static void mark(Path dataDir) throws IOException {
+        if (segments(dataDir).isEmpty()) {
+            DurableFiles.createDirectories(dataDir.resolve(WAL_DIRECTORY));
+            DurableFiles.replace(dataDir.resolve(MARKER), MARKER_CONTENT);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/** Asks each member for the failures that it has contained: internal errors and invalid records. */
+final class FailureChecks {
+    private static final String PATH = "/pd/api/v1/admin/failures";
+    private static final String ERRORS = "errors";
+    private static final String RECORDS = "records";
+
+    /** An internal error is a warning for this long; the member's log keeps it. */
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private static final int RECORDS_SHOWN_MAX = 10;
+
+    private final Connection connection;
+    private final Members members;
+    private final Checkup checkup;
+
+    FailureChecks(Connection connection, Members members, Checkup checkup) {
+        this.connection = connection;
+        this.members = members;
+        this.checkup = checkup;
+    }
+
+    void run() {
+        int before = checkup.size();
+        int responses = 0;
+        for (Members.Member member : members.members()) {
+            Object failures;
+            try {
+                List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
+                PdClient client = new PdClient(connection.to(urls));
+                failures = Json.parse(client.getLocal("get the failures", PATH).body());
+            } catch (CtlException e) {
+                // PD has no such endpoint, and an unreachable member is another check.
+                continue;
+            }
+            responses++;
+            invalidRecords(Json.list(failures, "invalid_records"));
+            internalErrors(member.name(), Json.list(failures, "internal_errors"));
+        }
+        if (responses > 0 && checkup.size() == before) {
+            checkup.ok(ERRORS, "no internal error in the last hour, no invalid record");
+        }
+    }
+
+    private void invalidRecords(List<?> records) {
+        // Those that block scheduling first, in case there are too many to show.
+        List<?> shown =
+                records.stream()
+                        .sorted((a, b) -> Boolean.compare(blocks(b), blocks(a)))
+                        .limit(RECORDS_SHOWN_MAX)
+                        .toList();
+        for (Object record : shown) {
+            String path = Json.text(record, "path");
+            String finding = "invalid record " + path + ": " + Json.text(record, "reason");
+            String step =
+                    Json.text(record, "deletable").equals("true")
+                            ? "set it again, or delete it: pdctl unsafe delete-record "
+                                    + quoted(path)
+                            : "correct it as the finding describes";
+            if (blocks(record)) {
+                checkup.failed(RECORDS, "scheduling is stopped by " + finding, step);
+            } else {
+                checkup.warning(RECORDS, finding, step);
+            }
+        }
+        if (records.size() > shown.size()) {
+            checkup.warning(
+                    RECORDS,
+                    records.size() - shown.size() + " more records are invalid",
+                    "GET " + PATH + " on the leader lists them all");
+        }
+    }
+
+    private static boolean blocks(Object record) {
+        return Json.text(record, "blocks_scheduling").equals("true");
+    }
+
+    /** Quotes a path for a shell: it may contain an id that a client has chosen. */
+    private static String quoted(String path) {
+        return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    }
+
+    private void internalErrors(String member, List<?> errors) {
+        for (Object error : errors) {
+            String time = Json.text(error, "last_time");
+            if (Instant.parse(time).isAfter(Instant.now().minus(RECENT))) {
+                checkup.warning(
+                        ERRORS,
+                        "%s: internal error in %s (%s so far, the last at %s): %s"
+                                .formatted(
+                                        member,
+                                        Json.text(error, "source"),
+                                        Json.text(error, "count"),
+                                        time,
+                                        Json.text(error, "last_error")),
+                        "this is a bug; report it with the stack trace after 'internal error' in"
+                                + " the log of "
+                                + member);
+            }
+        }
+    }
+}
