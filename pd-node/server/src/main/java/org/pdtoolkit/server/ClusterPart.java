@@ -53,6 +53,7 @@ import org.pdtoolkit.server.pd.grpc.StoreCalls;
 import org.pdtoolkit.server.pd.grpc.StoreStreams;
 import org.pdtoolkit.server.pd.grpc.SyncCalls;
 import org.pdtoolkit.server.pd.http.FailureEndpoints;
+import org.pdtoolkit.server.pd.http.MemberClient;
 import org.pdtoolkit.server.pd.http.ReadyPages;
 import org.pdtoolkit.server.pd.http.ReplicationPages;
 import org.pdtoolkit.server.pd.keyspace.KeyspaceRecords;
@@ -62,6 +63,8 @@ import org.pdtoolkit.server.pd.metrics.ReplicationMetrics;
 import org.pdtoolkit.server.pd.replication.ReplicationMode;
 import org.pdtoolkit.server.pd.replication.ReplicationRecords;
 import org.pdtoolkit.server.pd.settings.TemporarySettings;
+import org.pdtoolkit.server.pd.storeconfig.StoreConfigRecords;
+import org.pdtoolkit.server.pd.storeconfig.StoreConfigSync;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.work.BackgroundPool;
 import org.pdtoolkit.wire.metapb.Store;
@@ -86,6 +89,7 @@ final class ClusterPart implements Part {
     private final StoreStreams streams;
     private final ClusterTimestamps timestamps;
     private final ReplicationMode replication;
+    private final StoreConfigSync storeConfig;
     private final RegionHistory history = new RegionHistory();
     private final RegionFollower follower;
     private final SyncCalls followers;
@@ -126,6 +130,7 @@ final class ClusterPart implements Part {
         stores = new StoreDirectory(cluster);
         streams = new StoreStreams(placement, stores);
         timestamps = new ClusterTimestamps(cluster);
+        storeConfig = new StoreConfigSync(cluster, new MemberClient(node.tls()));
         replication =
                 new ReplicationMode(cluster, placement, modes, PlacementPart.CLOCKS::wallMillis);
         follower =
@@ -198,6 +203,7 @@ final class ClusterPart implements Part {
         return List.of(
                 new KeptRecords(),
                 new ConfigRecords(),
+                new StoreConfigRecords(),
                 temporary,
                 new StoreRecords(),
                 new RegionRecords(),
@@ -298,6 +304,9 @@ final class ClusterPart implements Part {
         whileRunning(UPKEEP_MILLIS, upkeep::stores);
         whileRunning(UPKEEP_MILLIS, upkeep::findings);
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
+        if (node.config().syncStoreConfig()) {
+            whileRunning(UPKEEP_MILLIS, storeConfig::tick);
+        }
         every(WARM_UP_MILLIS, this::warmUp);
     }
 
@@ -336,6 +345,7 @@ final class ClusterPart implements Part {
     public void close() {
         follower.close();
         surveys.close();
+        storeConfig.close();
     }
 
     private final class Listener implements ClusterListener {

@@ -240,7 +240,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         scheduling.tick(nowMillis(), () -> time.monotonicNanos() - begin > CHECKING_NANOS);
         sendCommands();
         List<Region> forgotten = scheduling.recovery().takeForgotten();
-        if (!forgotten.isEmpty()) {
+        if (regions.takeBucketChanges() || !forgotten.isEmpty()) {
             published = regions.snapshot();
             forgotten.forEach(listener::outdated);
         }

@@ -89,6 +89,7 @@ class ArchitectureTest {
             server.pd.access       | port rest work
             server.pd.cluster      | errors rest work
             server.pd.replication  | pd.cluster rest
+            server.pd.storeconfig  | config pd.cluster pd.http rest work
             server.pd.metrics      | observe pd.replication
             server.pd.settings     | config errors pd.cluster rest
             server.pd.resource     | errors pd.settings rest work
