@@ -154,8 +154,7 @@ final class RecordLedger {
                 failures.invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
             }
         }
-        RecordWriter.Journal journal =
-                writer.open(own, e -> failures.report("records", e));
+        RecordWriter.Journal journal = writer.open(own, e -> failures.report("records", e));
         Records now = Records.of(found);
         for (RecordWriter.Staged staged : journal.batches()) {
             now = now.with(staged.batch().writes());

@@ -15,7 +15,9 @@ import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** {@code unsafe}: recovers regions without a quorum and deletes invalid records; both lose data. */
+/**
+ * {@code unsafe}: recovers regions without a quorum and deletes invalid records; both lose data.
+ */
 public final class UnsafeCommand {
     private static final String RECOVERY = "/pd/api/v1/admin/unsafe/remove-failed-stores";
 
