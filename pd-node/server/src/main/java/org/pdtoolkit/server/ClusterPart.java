@@ -122,7 +122,6 @@ final class ClusterPart implements Part {
                         PlacementPart.CLOCKS,
                         placement,
                         placement,
-                        placement,
                         disk.loaded(),
                         new SplittableRandom(new SecureRandom().nextLong()),
                         readers(modes),
@@ -236,11 +235,6 @@ final class ClusterPart implements Part {
 
     PdRegionCache regionCache() {
         return cluster;
-    }
-
-    /** Ids for new peers that are at hand may belong to restored ones. */
-    void forgetIds() {
-        cluster.forgetIds();
     }
 
     /** Forgets all regions and asks the leader for them. */

@@ -3,9 +3,6 @@ package org.pdtoolkit.server;
 import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.PdRestore.Lift;
 import org.pdtoolkit.server.observe.HealthChecks;
 import org.pdtoolkit.server.pd.access.Audit;
 import org.pdtoolkit.server.pd.access.AuditLog;
@@ -86,7 +83,7 @@ final class ToolsPart implements Part {
                         new MaintenanceTasks(placement.kv(), PlacementPart.CLOCKS::wallMillis)),
                 new RestorePages(
                         placement.cluster(),
-                        new Restore(),
+                        placement.driver(),
                         new Markers(placement.kv()),
                         this::aheadMillis),
                 new CachePages(placement.cluster(), cluster.regionCache(), cluster::followAnew),
@@ -97,17 +94,5 @@ final class ToolsPart implements Part {
     private long aheadMillis() {
         return ConfigView.millis(
                 ConfigDocument.of(cluster.scheduling().records()), "pd-server", "max-gap-reset-ts");
-    }
-
-    private final class Restore implements PdRestore {
-        @Override
-        public CompletableFuture<Lift> liftTimestamps(long timestamp, long aheadMillis) {
-            return placement.driver().liftTimestamps(timestamp, aheadMillis);
-        }
-
-        @Override
-        public CompletableFuture<Void> liftIds(long id) {
-            return placement.driver().liftIds(id).thenRun(cluster::forgetIds);
-        }
     }
 }

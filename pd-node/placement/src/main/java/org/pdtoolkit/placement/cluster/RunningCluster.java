@@ -10,7 +10,6 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.ClusterListener;
 import org.pdtoolkit.placement.Owner;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdScheduling;
@@ -26,6 +25,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -58,7 +58,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private final TimeSource time;
     private final PdCluster cluster;
     private final PdLeadership leadership;
-    private final PeerIdReserve ids;
+    private final PeerIds ids;
     private final CompletableFuture<Void> restored;
     private final RandomGenerator chance;
     private final List<RecordReader> readers;
@@ -95,7 +95,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
             TimeSource time,
             PdCluster cluster,
             PdLeadership leadership,
-            PdIds ids,
             CompletableFuture<Void> restored,
             RandomGenerator chance,
             List<RecordReader> readers,
@@ -105,7 +104,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         this.time = time;
         this.cluster = cluster;
         this.leadership = leadership;
-        this.ids = new PeerIdReserve(ids, owner);
+        this.ids = cluster.idPool();
         this.restored = restored;
         this.chance = chance;
         this.readers = List.copyOf(readers);
@@ -144,6 +143,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
      * <p>Thread: any.
      */
     public void restore(List<Region> known) {
+        known.forEach(ids::observe);
         owner.execute(
                 () -> {
                     for (Region region : known) {
@@ -223,7 +223,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         ledger = null;
         scheduling = null;
         records = Records.NONE;
-        ids.forget();
         listener.ended();
     }
 
@@ -235,7 +234,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         if (scheduling == null) {
             return;
         }
-        ids.refill();
         long begin = time.monotonicNanos();
         scheduling.tick(nowMillis(), () -> time.monotonicNanos() - begin > CHECKING_NANOS);
         sendCommands();
@@ -350,11 +348,6 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     /** How many routine reports were dropped under overload. Thread: any. */
     public long reportsShed() {
         return reports.shed();
-    }
-
-    /** Gives up ids that were fetched for new peers: others may have them. Thread: any. */
-    public void forgetIds() {
-        owner.execute(ids::forget);
     }
 
     /** A few at a time, so that questions get their turn in between. */

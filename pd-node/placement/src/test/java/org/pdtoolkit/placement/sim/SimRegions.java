@@ -56,7 +56,6 @@ public final class SimRegions implements RecordReader, ClusterListener {
                         time,
                         driver,
                         driver,
-                        driver,
                         CompletableFuture.completedFuture(null),
                         world.random,
                         List.of(this),

@@ -78,6 +78,15 @@ public final class Failures {
         add(new InvalidRecord(path, reason, false));
     }
 
+    /** Runs a parser, and marks the record as invalid if that throws. */
+    public void parse(String path, Runnable parser) {
+        try {
+            parser.run();
+        } catch (IllegalArgumentException e) {
+            invalidRecord(path, e.getMessage());
+        }
+    }
+
     /** Like {@link #invalidRecord}, and stops checkers and schedulers for as long. */
     public void blockingRecord(String path, String reason) {
         add(new InvalidRecord(path, reason, true));

@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
@@ -33,8 +32,6 @@ import org.pdtoolkit.wire.ClusterErrors;
 public final class ClusterTimestamps {
     /** The largest timestamp: there is none yet. */
     public static final long NONE = -1;
-
-    private static final int HEX = 16;
 
     private final PdScheduling cluster;
     private final Map<Long, Long> resolved = new ConcurrentHashMap<>();
@@ -134,14 +131,12 @@ public final class ClusterTimestamps {
 
     private static Change<Void> written(String path, long timestamp) {
         return new Change.Writes()
-                .put(path, Bytes.utf8(Long.toUnsignedString(timestamp, HEX)))
+                .put(path, Bytes.utf8(Long.toUnsignedString(timestamp, KeptRecords.HEX)))
                 .answer(null);
     }
 
     private long stored(String path) {
-        Records records = cluster.records();
-        Bytes hex = records.get(path);
-        return hex == null ? 0 : Long.parseUnsignedLong(hex.toUtf8(), HEX);
+        return KeptRecords.timestamp(cluster.records(), path);
     }
 
     /** Whether there are several regions, or the only one has all its replicas. */

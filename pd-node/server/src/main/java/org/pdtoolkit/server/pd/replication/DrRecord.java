@@ -26,9 +26,14 @@ final class DrRecord {
 
     private DrRecord() {}
 
+    /** Returns the stored status; empty if there is none or it cannot be read. */
     static Optional<DrStatus> of(Records records) {
         Bytes json = records.get(PATH);
-        return json == null ? Optional.empty() : Optional.of(decode(json));
+        try {
+            return json == null ? Optional.empty() : Optional.of(decode(json));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     static Bytes encode(DrStatus status) {
@@ -72,7 +77,12 @@ final class DrRecord {
         long since = fields.get(since(state)) instanceof String text ? millis(text) : 0;
         List<Long> stores = new ArrayList<>();
         if (fields.get(STORES) instanceof List<?> ids) {
-            ids.forEach(store -> stores.add(((Number) store).longValue()));
+            for (Object store : ids) {
+                if (!(store instanceof Number storeId)) {
+                    throw new IllegalArgumentException("not a store id: " + store);
+                }
+                stores.add(storeId.longValue());
+            }
         }
         return new DrStatus(state, id, since, stores);
     }

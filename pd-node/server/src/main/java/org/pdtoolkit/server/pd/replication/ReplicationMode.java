@@ -192,7 +192,10 @@ public final class ReplicationMode {
         long now = wallMillis.getAsLong();
         Optional<DrStatus> status = DrRecord.of(cluster.records());
         if (status.isEmpty()) {
-            return Optional.of(new DrAutoSync.Move(DrState.SYNC, List.of()));
+            // After an unreadable status, the regions have to show that they are in sync.
+            boolean first = cluster.records().get(DrRecord.PATH) == null;
+            DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
+            return Optional.of(new DrAutoSync.Move(start, List.of()));
         }
         if (term != state) {
             term = state;

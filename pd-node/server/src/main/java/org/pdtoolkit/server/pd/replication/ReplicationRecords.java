@@ -2,6 +2,7 @@ package org.pdtoolkit.server.pd.replication;
 
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
@@ -28,7 +29,18 @@ public final class ReplicationRecords implements RecordReader {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        if (path.equals(DrRecord.PATH)) {
+            DrRecord.decode(value);
+        }
+    }
+
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
+        Bytes status = records.get(DrRecord.PATH);
+        if (status != null) {
+            into.cluster().failures().parse(DrRecord.PATH, () -> DrRecord.decode(status));
+        }
         boolean before = drAutoSync;
         drAutoSync = ReplicationSettings.of(records).drAutoSync();
         if (drAutoSync && !before && seen == into) {
