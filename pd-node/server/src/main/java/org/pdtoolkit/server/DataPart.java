@@ -4,7 +4,11 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.server.pd.cluster.Markers;
 import org.pdtoolkit.server.pd.gc.SafePoints;
 import org.pdtoolkit.server.pd.grpc.GcCalls;
@@ -28,6 +32,8 @@ import org.pdtoolkit.server.pd.replication.DrStateFile;
 import org.pdtoolkit.server.pd.resource.ResourceGroups;
 import org.pdtoolkit.server.pd.settings.ControllerSettings;
 import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.work.BackgroundPool;
+import org.pdtoolkit.server.work.UnreadableKeys;
 
 /**
  * What PD keeps for stores and clients, beside the cluster itself: garbage collection, keyspaces,
@@ -41,6 +47,18 @@ final class DataPart implements Part {
 
     /** How often the limit of a keyspace is divided anew. */
     private static final Duration SHARE = Duration.ofSeconds(1);
+
+    /** How often unreadable records are reported to the running cluster. */
+    private static final Duration REPORT = Duration.ofSeconds(2);
+
+    /** Every store polls the GC safe point, so reads come in bursts. */
+    private static final int GC_READS_MAX = 16_384;
+
+    private final BackgroundPool gcReader = new BackgroundPool("gc", 2, GC_READS_MAX);
+    private final UnreadableKeys unreadable = new UnreadableKeys();
+
+    /** The keys that the last report marked. Thread: regions. */
+    private Set<String> reported = Set.of();
 
     private final NodeSetup node;
     private final PlacementPart placement;
@@ -66,8 +84,16 @@ final class DataPart implements Part {
                         directory,
                         PlacementPart.CLOCKS::wallMillis,
                         node.threads().timer());
-        safePoints = new SafePoints(placement.kv(), directory, PlacementPart.CLOCKS::wallMillis);
-        resourceGroups = new ResourceGroups(node.runtime().kv(), PlacementPart.CLOCKS::wallMillis);
+        safePoints =
+                new SafePoints(
+                        placement.kv(),
+                        directory,
+                        PlacementPart.CLOCKS::wallMillis,
+                        gcReader.executor(),
+                        unreadable);
+        resourceGroups =
+                new ResourceGroups(
+                        node.runtime().kv(), PlacementPart.CLOCKS::wallMillis, unreadable);
         placement.driver().requires(resourceGroups);
         markers = new Markers(placement.kv());
     }
@@ -115,5 +141,21 @@ final class DataPart implements Part {
         node.threads().every(SAVE, resourceGroups::save);
         node.threads().every(SHARE, resourceGroups::shareLimits);
         node.threads().every(FILE, drState::tick);
+        node.threads().every(REPORT, () -> cluster.ask(this::reportUnreadable));
+    }
+
+    private Void reportUnreadable(Scheduling state) {
+        Failures failures = state.cluster().failures();
+        Map<String, String> reasons = unreadable.reasons();
+        reported.stream().filter(key -> !reasons.containsKey(key)).forEach(failures::corrected);
+        reasons.forEach(failures::invalidRecord);
+        reported = reasons.keySet();
+        return null;
+    }
+
+    @Override
+    public void close() {
+        // An interrupt would close the files of the store.
+        gcReader.finish();
     }
 }

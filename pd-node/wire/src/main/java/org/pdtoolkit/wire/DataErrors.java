@@ -61,6 +61,16 @@ public enum DataErrors implements ErrorRow {
             refused("strconv:ErrStrconvParseUint"),
             "parse uint error: strconv.ParseUint: parsing %s: %s",
             "a client has stored something else than a timestamp: put or delete the key"),
+    GC_BARRIER_ID_TOO_LONG(
+            "PD-1711",
+            refused(""),
+            "GC barrier or service id has %s bytes, expected at most %s",
+            "choose a shorter id"),
+    GC_SAFE_POINT_UNREADABLE(
+            "PD-1712",
+            refused(""),
+            "the GC safe point in key %s cannot be parsed: %s",
+            "delete the key with etcdctl; the next GC run writes it again"),
 
     // Keyspaces.
     KEYSPACE_NOT_FOUND(
@@ -131,6 +141,16 @@ public enum DataErrors implements ErrorRow {
             "region split timeout",
             "see that the stores are up, or set keyspace.wait-region-split to false"),
     KEYSPACE_INCOMPLETE("PD-1734", refused(""), "keyspace %s is empty", Hints.KEYSPACE_ID),
+    KEYSPACE_UNREADABLE(
+            "PD-1735",
+            refused(""),
+            "the stored record %s cannot be parsed: %s",
+            "create the keyspace again with its id, name and config"),
+    KEYSPACE_TOO_LARGE(
+            "PD-1736",
+            refused(""),
+            "keyspace %s would take %s bytes, expected at most %s",
+            "remove entries from its config"),
 
     // Resource groups.
     RESOURCE_GROUP_NOT_FOUND(
@@ -183,6 +203,21 @@ public enum DataErrors implements ErrorRow {
             failed("", 500),
             "background and tiflash cannot be true at the same time",
             "the client sent a malformed request"),
+    TOKEN_AMOUNT_INVALID(
+            "PD-1751",
+            failed("", 400),
+            "invalid %s: %s, expected a number from %s to %s",
+            "correct the request"),
+    RESOURCE_GROUP_TOO_LARGE(
+            "PD-1752",
+            failed("", 400),
+            "resource group has %s bytes, expected at most %s",
+            "shorten its list of background job types"),
+    RESOURCE_GROUP_UNREADABLE(
+            "PD-1753",
+            failed("", 500),
+            "the stored resource group %s cannot be parsed; create it again or delete it",
+            "pdctl doctor shows the key and the reason"),
 
     // Global configuration, and watches.
     GLOBAL_CONFIG_PATH(

@@ -1,12 +1,14 @@
 package org.pdtoolkit.placement.gc;
 
+import org.pdtoolkit.bytes.Bytes;
+
 /**
  * What holds the transaction safe point back.
  *
  * @param id of the barrier, or the server's name for itself
  * @param expirySeconds as in {@link Barrier}
  */
-public record Blocker(Kind kind, String id, long ts, long expirySeconds) {
+public record Blocker(Kind kind, Bytes id, long ts, long expirySeconds) {
     public enum Kind {
         BARRIER,
         GLOBAL_BARRIER,

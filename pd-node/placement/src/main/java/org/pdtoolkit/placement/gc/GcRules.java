@@ -11,6 +11,7 @@ import static org.pdtoolkit.placement.gc.GcRefused.Reason.TXN_SAFE_POINT_DECREAS
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
 
 /**
  * What may become of the safe points and barriers. These hold after every change:
@@ -31,7 +32,7 @@ public final class GcRules {
      * The barrier that older servers kept for the collector itself. It holds nothing back; it
      * follows the transaction safe point, so that such a server could take over again.
      */
-    public static final String COLLECTOR = "gc_worker";
+    public static final Bytes COLLECTOR = Bytes.utf8("gc_worker");
 
     private GcRules() {}
 
@@ -62,8 +63,8 @@ public final class GcRules {
         if (less(target, before)) {
             throw new GcRefused(TXN_SAFE_POINT_DECREASES, text(before), text(target));
         }
-        Map<String, Barrier> barriers = living(state.barriers(), nowMillis);
-        Map<String, Barrier> globalBarriers = living(state.globalBarriers(), nowMillis);
+        Map<Bytes, Barrier> barriers = living(state.barriers(), nowMillis);
+        Map<Bytes, Barrier> globalBarriers = living(state.globalBarriers(), nowMillis);
         Optional<Blocker> blocker = blocker(barriers, state, globalBarriers, target);
         long limit = blocker.map(Blocker::ts).orElse(target);
         long reached = less(limit, before) ? before : limit;
@@ -77,8 +78,8 @@ public final class GcRules {
         return new GcChange<>(next, new TxnAdvance(before, reached, blocker));
     }
 
-    private static Map<String, Barrier> living(Map<String, Barrier> barriers, long nowMillis) {
-        Map<String, Barrier> living = new TreeMap<>(barriers);
+    private static Map<Bytes, Barrier> living(Map<Bytes, Barrier> barriers, long nowMillis) {
+        Map<Bytes, Barrier> living = new TreeMap<>(barriers);
         living.values()
                 .removeIf(barrier -> !barrier.id().equals(COLLECTOR) && barrier.expired(nowMillis));
         return living;
@@ -86,9 +87,9 @@ public final class GcRules {
 
     /** The oldest of all that is older than {@code target}. */
     private static Optional<Blocker> blocker(
-            Map<String, Barrier> barriers,
+            Map<Bytes, Barrier> barriers,
             GcState state,
-            Map<String, Barrier> globalBarriers,
+            Map<Bytes, Barrier> globalBarriers,
             long target) {
         Blocker oldest = null;
         long limit = target;
@@ -138,7 +139,7 @@ public final class GcRules {
 
     /** Sets a barrier, over one with the same id, which may have been newer. */
     public static GcChange<Barrier> setBarrier(
-            GcState state, String id, long ts, long ttlSeconds, long nowMillis) {
+            GcState state, Bytes id, long ts, long ttlSeconds, long nowMillis) {
         requireLifetime(ttlSeconds);
         requireId(id);
         if (less(ts, state.txnSafePoint())) {
@@ -149,13 +150,13 @@ public final class GcRules {
     }
 
     /** Deletes a barrier; the answer has the one that was there. */
-    public static GcChange<Optional<Barrier>> deleteBarrier(GcState state, String id) {
+    public static GcChange<Optional<Barrier>> deleteBarrier(GcState state, Bytes id) {
         requireId(id);
         return removeService(state, id);
     }
 
     /** The same for an old service, the collector too: its barrier holds nothing back. */
-    public static GcChange<Optional<Barrier>> removeService(GcState state, String id) {
+    public static GcChange<Optional<Barrier>> removeService(GcState state, Bytes id) {
         Optional<Barrier> deleted = Optional.ofNullable(state.barriers().get(id));
         return new GcChange<>(state.withBarriers(without(state.barriers(), id)), deleted);
     }
@@ -167,7 +168,7 @@ public final class GcRules {
      */
     public static GcChange<Barrier> setGlobalBarrier(
             GcState state,
-            String id,
+            Bytes id,
             long ts,
             long ttlSeconds,
             long nowMillis,
@@ -184,7 +185,7 @@ public final class GcRules {
     }
 
     /** Deletes a barrier of the whole cluster; the answer has the one that was there. */
-    public static GcChange<Optional<Barrier>> deleteGlobalBarrier(GcState state, String id) {
+    public static GcChange<Optional<Barrier>> deleteGlobalBarrier(GcState state, Bytes id) {
         requireNotEmpty(id);
         Optional<Barrier> deleted = Optional.ofNullable(state.globalBarriers().get(id));
         return new GcChange<>(
@@ -198,27 +199,27 @@ public final class GcRules {
         }
     }
 
-    private static void requireId(String id) {
+    private static void requireId(Bytes id) {
         if (id.equals(COLLECTOR)) {
-            throw new GcRefused(BARRIER_ID_RESERVED, id);
+            throw new GcRefused(BARRIER_ID_RESERVED, id.toUtf8());
         }
         requireNotEmpty(id);
     }
 
-    private static void requireNotEmpty(String id) {
+    private static void requireNotEmpty(Bytes id) {
         if (id.isEmpty()) {
             throw new GcRefused(ARGUMENT, "barrierID", "");
         }
     }
 
-    private static Map<String, Barrier> with(Map<String, Barrier> barriers, Barrier added) {
-        Map<String, Barrier> changed = new TreeMap<>(barriers);
+    private static Map<Bytes, Barrier> with(Map<Bytes, Barrier> barriers, Barrier added) {
+        Map<Bytes, Barrier> changed = new TreeMap<>(barriers);
         changed.put(added.id(), added);
         return changed;
     }
 
-    private static Map<String, Barrier> without(Map<String, Barrier> barriers, String id) {
-        Map<String, Barrier> changed = new TreeMap<>(barriers);
+    private static Map<Bytes, Barrier> without(Map<Bytes, Barrier> barriers, Bytes id) {
+        Map<Bytes, Barrier> changed = new TreeMap<>(barriers);
         changed.remove(id);
         return changed;
     }

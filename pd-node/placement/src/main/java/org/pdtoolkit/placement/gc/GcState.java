@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
 
 /**
  * All that decides about garbage collection in one scope: a keyspace that manages its own, or the
@@ -22,8 +23,8 @@ import java.util.TreeMap;
 public record GcState(
         long txnSafePoint,
         long gcSafePoint,
-        Map<String, Barrier> barriers,
-        Map<String, Barrier> globalBarriers,
+        Map<Bytes, Barrier> barriers,
+        Map<Bytes, Barrier> globalBarriers,
         Optional<Session> oldestSession) {
 
     /**
@@ -31,7 +32,7 @@ public record GcState(
      *
      * @param server which one, as it names itself
      */
-    public record Session(String server, long startTs) {}
+    public record Session(Bytes server, long startTs) {}
 
     public GcState {
         barriers = Collections.unmodifiableMap(new TreeMap<>(barriers));
@@ -45,8 +46,8 @@ public record GcState(
     }
 
     /** Barriers by their ids. */
-    public static Map<String, Barrier> byId(Collection<Barrier> barriers) {
-        Map<String, Barrier> byId = new TreeMap<>();
+    public static Map<Bytes, Barrier> byId(Collection<Barrier> barriers) {
+        Map<Bytes, Barrier> byId = new TreeMap<>();
         barriers.forEach(barrier -> byId.put(barrier.id(), barrier));
         return byId;
     }
@@ -59,11 +60,11 @@ public record GcState(
         return new GcState(txnSafePoint, ts, barriers, globalBarriers, oldestSession);
     }
 
-    GcState withBarriers(Map<String, Barrier> changed) {
+    GcState withBarriers(Map<Bytes, Barrier> changed) {
         return new GcState(txnSafePoint, gcSafePoint, changed, globalBarriers, oldestSession);
     }
 
-    GcState withGlobalBarriers(Map<String, Barrier> changed) {
+    GcState withGlobalBarriers(Map<Bytes, Barrier> changed) {
         return new GcState(txnSafePoint, gcSafePoint, barriers, changed, oldestSession);
     }
 }

@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
 
 /** Requests by chance, wise and foolish ones; what garbage collection promises holds throughout. */
 class GcRulesPropertyTest {
@@ -40,7 +41,7 @@ class GcRulesPropertyTest {
     }
 
     private Supplier<GcChange<?>> request(GcState state, SplittableRandom chance) {
-        String id = IDS[chance.nextInt(IDS.length)];
+        Bytes id = Bytes.utf8(IDS[chance.nextInt(IDS.length)]);
         long near = Math.max(0, state.txnSafePoint() + chance.nextInt(-10, 40));
         long ttl = chance.nextInt(10) == 0 ? Barrier.NEVER : chance.nextInt(-1, 20);
         return switch (chance.nextInt(7)) {

@@ -13,13 +13,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.gc.GcRefused.Reason;
 
 class GcRulesTest {
     private static final long NOW = 1_000_500;
 
     /** {@code id:ts} or {@code id:ts:expiry in seconds}, divided by blanks. */
-    private static Map<String, Barrier> barriers(String text) {
+    private static Map<Bytes, Barrier> barriers(String text) {
         List<Barrier> barriers =
                 Arrays.stream(text.split(" "))
                         .filter(part -> !part.isEmpty())
@@ -27,7 +28,7 @@ class GcRulesTest {
                         .map(
                                 part ->
                                         new Barrier(
-                                                part[0],
+                                                Bytes.utf8(part[0]),
                                                 Long.parseUnsignedLong(part[1]),
                                                 part.length > 2
                                                         ? Long.parseLong(part[2])
@@ -85,7 +86,7 @@ class GcRulesTest {
                         0,
                         barriers(barriers),
                         barriers(global),
-                        Optional.of(new GcState.Session("tidb", session)));
+                        Optional.of(new GcState.Session(Bytes.utf8("tidb"), session)));
         GcChange<GcRules.TxnAdvance> change =
                 GcRules.advanceTxnSafePoint(before, Long.parseLong(target), NOW);
         assertEquals(Long.parseLong(reached), change.answer().reached());
@@ -99,8 +100,8 @@ class GcRulesTest {
         GcState before =
                 new GcState(1, 1, barriers("a:5:9 b:5"), barriers("g:5:9 h:6"), Optional.empty());
         GcState after = GcRules.advanceTxnSafePoint(before, 9, NOW).next();
-        assertEquals(Set.of("b"), after.barriers().keySet());
-        assertEquals(Set.of("h"), after.globalBarriers().keySet());
+        assertEquals(Set.of(Bytes.utf8("b")), after.barriers().keySet());
+        assertEquals(Set.of(Bytes.utf8("h")), after.globalBarriers().keySet());
     }
 
     @Test
@@ -144,13 +145,15 @@ class GcRulesTest {
 
     @Test
     void aBarrierLivesAtLeastAsLongAsAskedFor() {
-        Barrier barrier = GcRules.setBarrier(state(0, 0, ""), "a", 5, 10, NOW).answer();
+        Barrier barrier = GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 10, NOW).answer();
         assertEquals(1_011, barrier.expirySeconds());
         assertEquals(10, barrier.ttlSeconds(NOW));
         assertFalse(barrier.expired(NOW + 10_000));
         assertTrue(barrier.expired(NOW + 10_501));
         assertEquals(0, barrier.ttlSeconds(NOW + 99_000));
-        Barrier eternal = GcRules.setBarrier(state(0, 0, ""), "a", 5, 9_223_372_037L, NOW).answer();
+        Barrier eternal =
+                GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 9_223_372_037L, NOW)
+                        .answer();
         assertEquals(Barrier.NEVER, eternal.expirySeconds());
         assertEquals(Barrier.NEVER, eternal.ttlSeconds(NOW));
         assertFalse(eternal.expired(Long.MAX_VALUE));
@@ -162,9 +165,15 @@ class GcRulesTest {
         refused(
                 Reason.BARRIER_TOO_LATE,
                 "99 100",
-                () -> GcRules.setBarrier(state, "b", 99, 1, NOW));
-        refused(Reason.ARGUMENT, "ttl 0s", () -> GcRules.setBarrier(state, "b", 150, -1, NOW));
-        refused(Reason.ARGUMENT, "barrierID ", () -> GcRules.setBarrier(state, "", 150, 1, NOW));
+                () -> GcRules.setBarrier(state, Bytes.utf8("b"), 99, 1, NOW));
+        refused(
+                Reason.ARGUMENT,
+                "ttl 0s",
+                () -> GcRules.setBarrier(state, Bytes.utf8("b"), 150, -1, NOW));
+        refused(
+                Reason.ARGUMENT,
+                "barrierID ",
+                () -> GcRules.setBarrier(state, Bytes.utf8(""), 150, 1, NOW));
         refused(
                 Reason.BARRIER_ID_RESERVED,
                 "gc_worker",
@@ -173,10 +182,10 @@ class GcRulesTest {
         refused(
                 Reason.GLOBAL_BARRIER_TOO_LATE,
                 "119 120 shop",
-                () -> GcRules.setGlobalBarrier(state, "g", 119, 1, NOW, newest));
+                () -> GcRules.setGlobalBarrier(state, Bytes.utf8("g"), 119, 1, NOW, newest));
         assertEquals(
-                Set.of("g"),
-                GcRules.setGlobalBarrier(state, "g", 120, 1, NOW, newest)
+                Set.of(Bytes.utf8("g")),
+                GcRules.setGlobalBarrier(state, Bytes.utf8("g"), 120, 1, NOW, newest)
                         .next()
                         .globalBarriers()
                         .keySet());
@@ -185,12 +194,12 @@ class GcRulesTest {
     @Test
     void aBarrierMayBeSetAnewAndDeletedTwice() {
         GcState state = state(100, 0, "a:150");
-        GcState older = GcRules.setBarrier(state, "a", 110, 1, NOW).next();
-        assertEquals(110, older.barriers().get("a").ts());
-        GcChange<Optional<Barrier>> deleted = GcRules.deleteBarrier(older, "a");
+        GcState older = GcRules.setBarrier(state, Bytes.utf8("a"), 110, 1, NOW).next();
+        assertEquals(110, older.barriers().get(Bytes.utf8("a")).ts());
+        GcChange<Optional<Barrier>> deleted = GcRules.deleteBarrier(older, Bytes.utf8("a"));
         assertEquals(110, deleted.answer().orElseThrow().ts());
         assertEquals(
                 new GcChange<>(deleted.next(), Optional.empty()),
-                GcRules.deleteBarrier(deleted.next(), "a"));
+                GcRules.deleteBarrier(deleted.next(), Bytes.utf8("a")));
     }
 }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.Blocker;
 import org.pdtoolkit.placement.gc.GcRules;
 import org.pdtoolkit.wire.GoQuote;
@@ -15,6 +14,9 @@ public final class BlockerText {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss Z 'UTC'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
+    /** The end of the year 9999; a later expiry is shown as none. */
+    private static final long LAST_DATE_SECONDS = 253_402_300_799L;
+
     private BlockerText() {}
 
     /** Empty when nothing is in the way. */
@@ -23,7 +25,7 @@ public final class BlockerText {
     }
 
     private static String text(Blocker blocker, long reached) {
-        String id = GoQuote.ascii(blocker.id());
+        String id = GoQuote.ascii(BarrierIds.display(blocker.id()));
         return switch (blocker.kind()) {
             case SESSION ->
                     "TiDBMinStartTS { Key: %s, MinStartTS: %s }"
@@ -35,7 +37,7 @@ public final class BlockerText {
 
     private static String barrier(String kind, String id, Blocker blocker) {
         String expiry =
-                blocker.expirySeconds() == Barrier.NEVER
+                blocker.expirySeconds() > LAST_DATE_SECONDS
                         ? "<nil>"
                         : TIME.format(Instant.ofEpochSecond(blocker.expirySeconds()));
         return "%s { BarrierID: %s, BarrierTS: %s, ExpirationTime: \"%s\" }"

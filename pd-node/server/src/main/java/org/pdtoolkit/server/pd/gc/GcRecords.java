@@ -4,20 +4,24 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.GcState;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.server.work.StoreSnapshot;
+import org.pdtoolkit.server.work.UnreadableKeys;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 
@@ -30,11 +34,15 @@ import org.pdtoolkit.wire.GoQuote;
 final class GcRecords {
     private static final int DECIMAL = 10;
     private static final int HEXADECIMAL = 16;
+    private static final String UNREADABLE_REMEDY =
+            "; this GC barrier blocks garbage collection until it is set again or deleted";
 
     private final PdKv kv;
+    private final UnreadableKeys unreadable;
 
-    GcRecords(PdKv kv) {
+    GcRecords(PdKv kv, UnreadableKeys unreadable) {
         this.kv = kv;
+        this.unreadable = unreadable;
     }
 
     /** Decimal; every change of anything here raises it. */
@@ -71,71 +79,87 @@ final class GcRecords {
     }
 
     private static String padded(GcScope scope) {
-        return String.format("%08d", scope.keyspaceId());
+        return String.format(Locale.ROOT, "%08d", scope.keyspaceId());
     }
 
-    /** What {@link #state} wants to see. */
-    List<KeyRange> ranges(GcScope scope) {
-        return List.of(
-                KeyRange.single(txnSafePoint(scope)),
-                KeyRange.single(gcSafePoint(scope)),
-                KeyRange.prefix(barriers(scope)),
-                KeyRange.prefix(globalBarriers()),
-                KeyRange.prefix(sessions(scope)));
-    }
-
-    GcState state(GcScope scope, List<OpResult.Range> found) {
-        return new GcState(
-                txnSafePoint(found.get(0)),
-                gcSafePoint(scope, found.get(1)),
-                GcState.byId(each(found.get(2), GcRecords::barrier)),
-                GcState.byId(each(found.get(3), GcRecords::globalBarrier)),
-                oldestSession(scope, found.get(4)));
-    }
-
-    static long txnSafePoint(OpResult.Range found) {
-        KeyValue pair = found.first();
+    /** Reads the txn safe point alone. */
+    long readTxnSafePoint(GcScope scope, StoreSnapshot store) {
+        KeyValue pair = store.get(txnSafePoint(scope));
         return pair == null ? 0 : decimal(pair);
     }
 
-    static long gcSafePoint(GcScope scope, OpResult.Range found) {
-        KeyValue pair = found.first();
+    /** Reads both safe points and the selected barriers. */
+    GcState state(GcScope scope, BarrierSelection selection, StoreSnapshot store) {
+        return new GcState(
+                readTxnSafePoint(scope, store),
+                readGcSafePoint(scope, store),
+                selection.scoped()
+                        ? readBarriers(barriers(scope), selection, store, GcRecords::barrier)
+                        : Map.of(),
+                selection.global()
+                        ? readBarriers(globalBarriers(), selection, store, GcRecords::globalBarrier)
+                        : Map.of(),
+                selection.sessions() ? oldestSession(scope, store) : Optional.empty());
+    }
+
+    private long readGcSafePoint(GcScope scope, StoreSnapshot store) {
+        KeyValue pair = store.get(gcSafePoint(scope));
         if (pair == null) {
             return 0;
         }
-        return scope.shared() ? number(pair, HEXADECIMAL) : number(fields(pair), "safe_point");
+        try {
+            return scope.shared()
+                    ? number(pair, HEXADECIMAL)
+                    : timestamp(fields(pair), "safe_point");
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(DataErrors.GC_SAFE_POINT_UNREADABLE, pair.key(), e.getMessage());
+        }
     }
 
-    private static <T> List<T> each(OpResult.Range found, Function<KeyValue, T> decoder) {
-        return found.pairs().stream().map(decoder).toList();
+    /** Takes each id from the key, because the JSON value cannot hold arbitrary bytes. */
+    private Map<Bytes, Barrier> readBarriers(
+            Bytes prefix,
+            BarrierSelection selection,
+            StoreSnapshot store,
+            BiFunction<Bytes, Map<?, ?>, Barrier> decoder) {
+        KeyRange keys = selection.keys(prefix);
+        unreadable.remove(keys);
+        Map<Bytes, Barrier> barriers = new TreeMap<>();
+        store.forEach(
+                keys,
+                pair -> {
+                    Bytes id = suffix(pair, prefix);
+                    try {
+                        barriers.put(id, decoder.apply(id, fields(pair)));
+                    } catch (IllegalArgumentException e) {
+                        unreadable.add(pair.key(), e.getMessage() + UNREADABLE_REMEDY);
+                        barriers.put(id, Barrier.unreadable(id));
+                    }
+                });
+        return barriers;
     }
 
-    private static Barrier barrier(KeyValue pair) {
-        Map<?, ?> fields = fields(pair);
-        long expiry = number(fields, "expired_at");
-        return new Barrier(
-                String.valueOf(fields.get("service_id")),
-                number(fields, "safe_point"),
-                expiry > 0 ? expiry : Barrier.NEVER);
+    private static Bytes suffix(KeyValue pair, Bytes prefix) {
+        return Bytes.copyOf(pair.key().toArray(), prefix.size(), pair.key().size());
     }
 
-    private static Barrier globalBarrier(KeyValue pair) {
-        Map<?, ?> fields = fields(pair);
-        long expiry = number(fields, "expiration_time");
-        return new Barrier(
-                String.valueOf(fields.get("barrier_id")),
-                number(fields, "barrier_ts"),
-                expiry == 0 ? Barrier.NEVER : expiry);
+    private static Barrier barrier(Bytes id, Map<?, ?> fields) {
+        return new Barrier(id, timestamp(fields, "safe_point"), expiry(fields, "expired_at"));
     }
 
-    private static Optional<GcState.Session> oldestSession(GcScope scope, OpResult.Range found) {
-        int prefix = sessions(scope).size();
-        return found.pairs().stream()
-                .map(
-                        pair -> {
-                            String key = pair.key().toUtf8();
-                            return new GcState.Session(key.substring(prefix), decimal(pair));
-                        })
+    private static Barrier globalBarrier(Bytes id, Map<?, ?> fields) {
+        return new Barrier(id, timestamp(fields, "barrier_ts"), expiry(fields, "expiration_time"));
+    }
+
+    /** A session that reports 0 has no transaction, and must not hide those that have. */
+    private static Optional<GcState.Session> oldestSession(GcScope scope, StoreSnapshot store) {
+        Bytes prefix = sessions(scope);
+        List<GcState.Session> sessions = new ArrayList<>();
+        store.forEach(
+                KeyRange.prefix(prefix),
+                pair -> sessions.add(new GcState.Session(suffix(pair, prefix), decimal(pair))));
+        return sessions.stream()
+                .filter(session -> session.startTs() != 0)
                 .min((a, b) -> Long.compareUnsigned(a.startTs(), b.startTs()));
     }
 
@@ -161,28 +185,30 @@ final class GcRecords {
         return Character.digit(c, radix) >= 0;
     }
 
-    private static <T> T parsed(KeyValue pair, Function<String, T> parser) {
-        try {
-            return parser.apply(pair.value().toUtf8());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    "the value of key " + pair.key().toUtf8() + " cannot be read", e);
-        }
-    }
-
     private static Map<?, ?> fields(KeyValue pair) {
-        return parsed(
-                pair,
-                text -> {
-                    if (JsonTree.parse(pair.value()) instanceof Map<?, ?> fields) {
-                        return fields;
-                    }
-                    throw new IllegalArgumentException("not a JSON object");
-                });
+        if (JsonTree.parse(pair.value()) instanceof Map<?, ?> fields) {
+            return fields;
+        }
+        throw new IllegalArgumentException("not a JSON object");
     }
 
-    private static long number(Map<?, ?> fields, String name) {
-        return fields.get(name) instanceof Number number ? number.longValue() : 0;
+    private static long timestamp(Map<?, ?> fields, String name) {
+        Object value = fields.get(name);
+        if (value instanceof Long || value instanceof BigInteger) {
+            BigInteger number = new BigInteger(value.toString());
+            if (number.signum() >= 0 && number.bitLength() <= Long.SIZE) {
+                return number.longValue();
+            }
+        }
+        throw new IllegalArgumentException(name + " is not a timestamp");
+    }
+
+    private static long expiry(Map<?, ?> fields, String name) {
+        Object value = fields.get(name);
+        if (value == null || value instanceof Long) {
+            return value instanceof Long seconds && seconds > 0 ? seconds : Barrier.NEVER;
+        }
+        throw new IllegalArgumentException(name + " is not a unix time");
     }
 
     /** What has to be written when {@code before} becomes {@code after}. */
@@ -212,19 +238,18 @@ final class GcRecords {
     private static void changed(
             List<Op> writes,
             Bytes prefix,
-            Map<String, Barrier> before,
-            Map<String, Barrier> after,
+            Map<Bytes, Barrier> before,
+            Map<Bytes, Barrier> after,
             Function<Barrier, Bytes> encoder) {
-        for (String id : before.keySet()) {
+        for (Bytes id : before.keySet()) {
             if (!after.containsKey(id)) {
-                writes.add(Op.Delete.of(prefix.concat(Bytes.utf8(id))));
+                writes.add(Op.Delete.of(prefix.concat(id)));
             }
         }
         after.forEach(
                 (id, barrier) -> {
                     if (!Objects.equals(before.get(id), barrier)) {
-                        writes.add(
-                                Op.Put.of(prefix.concat(Bytes.utf8(id)), encoder.apply(barrier)));
+                        writes.add(Op.Put.of(prefix.concat(id), encoder.apply(barrier)));
                     }
                 });
     }
@@ -245,7 +270,7 @@ final class GcRecords {
 
     private static Bytes barrier(GcScope scope, Barrier barrier) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("service_id", barrier.id());
+        fields.put("service_id", BarrierIds.display(barrier.id()));
         fields.put("expired_at", barrier.expirySeconds());
         fields.put("safe_point", unsigned(barrier.ts()));
         if (!scope.shared()) {
@@ -256,7 +281,7 @@ final class GcRecords {
 
     private static Bytes globalBarrier(Barrier barrier) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("barrier_id", barrier.id());
+        fields.put("barrier_id", BarrierIds.display(barrier.id()));
         fields.put("barrier_ts", unsigned(barrier.ts()));
         fields.put(
                 "expiration_time",

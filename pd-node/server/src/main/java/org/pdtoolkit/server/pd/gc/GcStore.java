@@ -3,146 +3,149 @@ package org.pdtoolkit.server.pd.gc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
-import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.gc.GcChange;
 import org.pdtoolkit.placement.gc.GcState;
+import org.pdtoolkit.server.work.SerialQueue;
+import org.pdtoolkit.server.work.StoreSnapshot;
+import org.pdtoolkit.server.work.UnreadableKeys;
 
 /**
- * Reads and changes the state of one scope. A change is read, decided and written before the next
- * one begins; the revision key makes sure that no other member wrote in between.
+ * Reads and changes GC state. Changes run one at a time from a bounded queue; the revision key
+ * ensures that no other member wrote between a change's read and its write.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with what a
  * decision throws.
  */
 final class GcStore {
+    static final int WAITING_MAX = 4_096;
+
+    /** A transaction holds at most 128 operations, counted along one path through its nesting. */
+    private static final int GROUP_OPS = 64;
+
+    /** Keeps a batch of deletions at the longest ids near 1 MiB. */
+    private static final int PURGE_OPS = 4 * GROUP_OPS;
+
     private final PdKv kv;
+    private final Executor reader;
+    private final UnreadableKeys unreadable;
     private final GcRecords records;
-    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
-    GcStore(PdKv kv) {
-        this.kv = kv;
-        this.records = new GcRecords(kv);
-    }
-
-    CompletableFuture<GcState> state(GcScope scope) {
-        return read(records.ranges(scope)).thenApply(found -> records.state(scope, found));
-    }
-
-    /** Transaction safe point and GC safe point. */
-    CompletableFuture<GcState> safePoints(GcScope scope) {
-        return read(records.ranges(scope).subList(0, 2))
-                .thenApply(
-                        found ->
-                                GcState.ofSafePoints(
-                                        GcRecords.txnSafePoint(found.get(0)),
-                                        GcRecords.gcSafePoint(scope, found.get(1))));
-    }
-
-    /** All ranges as they were at one moment. */
-    private CompletableFuture<List<OpResult.Range>> read(List<KeyRange> ranges) {
-        return kv.read(Op.Range.of(ranges.get(0)))
-                .thenCompose(
-                        first -> {
-                            List<CompletableFuture<OpResult.Range>> reads = new ArrayList<>();
-                            reads.add(CompletableFuture.completedFuture(first));
-                            for (KeyRange range : ranges.subList(1, ranges.size())) {
-                                // This member has seen the revision, so it need not ask others.
-                                reads.add(kv.read(at(range, first.revision())));
-                            }
-                            return all(reads);
-                        });
-    }
-
-    private static Op.Range at(KeyRange range, long revision) {
-        return new Op.Range(
-                range,
-                revision,
-                0,
-                Op.SortTarget.KEY,
-                Op.SortOrder.NONE,
-                false,
-                false,
-                0,
-                0,
-                0,
-                0,
-                true);
-    }
-
-    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
-    }
-
-    <T> CompletableFuture<T> change(GcScope scope, Function<GcState, GcChange<T>> decision) {
-        return inTurn(
-                () ->
-                        changeNow(
-                                scope,
-                                state -> CompletableFuture.completedFuture(decision.apply(state))));
-    }
-
-    /** A change that has to look at more than its scope before it is decided. */
-    <T> CompletableFuture<T> changeAfter(
-            GcScope scope, Function<GcState, CompletableFuture<GcChange<T>>> decision) {
-        return inTurn(() -> changeNow(scope, decision));
-    }
-
-    private synchronized <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> change) {
-        CompletableFuture<T> next =
-                last.handle((result, failure) -> null).thenCompose(done -> change.get());
-        last = next;
-        return next;
-    }
-
-    private <T> CompletableFuture<T> changeNow(
-            GcScope scope, Function<GcState, CompletableFuture<GcChange<T>>> decision) {
-        List<KeyRange> ranges = new ArrayList<>();
-        ranges.add(KeyRange.single(records.revision()));
-        ranges.addAll(records.ranges(scope));
-        return read(ranges)
-                .thenCompose(
-                        found -> {
-                            GcState before = records.state(scope, found.subList(1, found.size()));
-                            return decision.apply(before)
-                                    .thenCompose(
-                                            change ->
-                                                    write(
-                                                            found.get(0).first(),
-                                                            records.writes(
-                                                                    scope, before, change.next()),
-                                                            change.answer()));
-                        });
-    }
-
-    private <T> CompletableFuture<T> write(KeyValue revision, List<Op> writes, T answer) {
-        if (writes.isEmpty()) {
-            return CompletableFuture.completedFuture(answer);
+    /** The GC state of all scopes at one revision. */
+    record View(GcRecords records, StoreSnapshot store) {
+        GcState state(GcScope scope, BarrierSelection selection) {
+            return records.state(scope, selection, store);
         }
-        Bytes key = records.revision();
-        long next = revision == null ? 1 : Long.parseLong(revision.value().toUtf8()) + 1;
-        List<Op> all = new ArrayList<>(writes);
-        all.add(GcRecords.put(key, Long.toString(next)));
-        Compare unchanged = Compare.modRevision(key, revision == null ? 0 : revision.modRevision());
-        return kv.write(Op.Txn.when(List.of(unchanged), all))
-                .thenApply(
+
+        long txnSafePoint(GcScope scope) {
+            return records.readTxnSafePoint(scope, store);
+        }
+    }
+
+    /**
+     * @param reader runs reads and decisions, which may be too long for the apply thread
+     */
+    GcStore(PdKv kv, Executor reader, UnreadableKeys unreadable) {
+        this.kv = kv;
+        this.reader = reader;
+        this.unreadable = unreadable;
+        this.records = new GcRecords(kv, unreadable);
+    }
+
+    /** Runs a query on a linearizable view. */
+    <T> CompletableFuture<T> read(Function<View, T> query) {
+        return kv.read(Op.Range.of(records.revision()))
+                .thenApply(found -> new StoreSnapshot(kv::read, found.revision()))
+                .thenApplyAsync(store -> query.apply(new View(records, store)), this::execute);
+    }
+
+    private void execute(Runnable task) {
+        try {
+            reader.execute(task);
+        } catch (RejectedExecutionException full) {
+            throw SerialQueue.busy();
+        }
+    }
+
+    /** Reads the selected state of a scope, decides, and writes the difference. */
+    <T> CompletableFuture<T> change(
+            GcScope scope,
+            BarrierSelection selection,
+            BiFunction<GcState, View, GcChange<T>> decision) {
+        Function<View, CompletableFuture<T>> apply =
+                view -> {
+                    GcState before = view.state(scope, selection);
+                    GcChange<T> change = decision.apply(before, view);
+                    KeyValue revision = view.store().get(records.revision());
+                    return write(revision, records.writes(scope, before, change.next()))
+                            .thenApply(written -> change.answer());
+                };
+        return changes.submit(() -> read(apply).thenCompose(written -> written));
+    }
+
+    /**
+     * Only expired barriers are deleted in bulk. They protect nothing, so they are purged in
+     * batches before the transaction that moves the safe point.
+     */
+    private CompletableFuture<Void> write(KeyValue revision, List<Op> writes) {
+        CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+        if (writes.isEmpty()) {
+            return written;
+        }
+        List<Op> last = new ArrayList<>(writes);
+        if (writes.size() > GROUP_OPS) {
+            List<Op> deletes = writes.stream().filter(Op.Delete.class::isInstance).toList();
+            for (List<Op> batch : batches(deletes, PURGE_OPS)) {
+                written = written.thenCompose(done -> commit(revision, batch));
+            }
+            last.removeIf(Op.Delete.class::isInstance);
+        }
+        last.add(GcRecords.put(records.revision(), Long.toString(counter(revision) + 1)));
+        return written.thenCompose(done -> commit(revision, last));
+    }
+
+    private static List<List<Op>> batches(List<Op> ops, int size) {
+        List<List<Op>> batches = new ArrayList<>();
+        for (int from = 0; from < ops.size(); from += size) {
+            batches.add(ops.subList(from, Math.min(from + size, ops.size())));
+        }
+        return batches;
+    }
+
+    /** Conflicts are detected by the key's mod revision, so an unreadable counter may restart. */
+    private static long counter(KeyValue revision) {
+        try {
+            return revision == null ? 0 : Long.parseLong(revision.value().toUtf8());
+        } catch (NumberFormatException e) {
+            return revision.version();
+        }
+    }
+
+    private CompletableFuture<Void> commit(KeyValue revision, List<Op> writes) {
+        Compare unchanged =
+                Compare.modRevision(
+                        records.revision(), revision == null ? 0 : revision.modRevision());
+        List<Op> groups = new ArrayList<>();
+        batches(writes, GROUP_OPS).forEach(group -> groups.add(Op.Txn.when(List.of(), group)));
+        return kv.write(Op.Txn.when(List.of(unchanged), groups))
+                .thenAccept(
                         result -> {
                             if (!result.succeeded()) {
                                 throw new PlacementException(
                                         PlacementError.TXN_CONFLICT,
                                         "someone else changed the state of garbage collection");
                             }
-                            return answer;
+                            writes.forEach(unreadable::written);
                         });
     }
 }

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.GcChange;
@@ -15,6 +17,7 @@ import org.pdtoolkit.placement.gc.GcRules;
 import org.pdtoolkit.placement.gc.GcState;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.server.work.UnreadableKeys;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
@@ -31,9 +34,6 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * placement.
  */
 public final class SafePoints {
-    private static final String OWN_GC = "gc_management_type";
-    private static final String OWN_GC_YES = "keyspace_level";
-
     private final GcStore store;
     private final KeyspaceDirectory keyspaces;
     private final LongSupplier wallMillis;
@@ -45,11 +45,23 @@ public final class SafePoints {
      */
     public record Scoped(long keyspaceId, boolean ownGc, GcState state) {}
 
-    /**
-     * @param wallMillis unix time, by which barriers run out
-     */
+    /** Creates an instance that reads on the thread that completes the store's calls. */
     public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, LongSupplier wallMillis) {
-        this.store = new GcStore(kv);
+        this(kv, keyspaces, wallMillis, Runnable::run, new UnreadableKeys());
+    }
+
+    /**
+     * @param wallMillis unix time, by which barriers expire
+     * @param reader runs reads, whose cost grows with the number of barriers and keyspaces
+     * @param unreadable receives the barriers that cannot be parsed
+     */
+    public SafePoints(
+            PdKv kv,
+            KeyspaceDirectory keyspaces,
+            LongSupplier wallMillis,
+            Executor reader,
+            UnreadableKeys unreadable) {
+        this.store = new GcStore(kv, reader, unreadable);
         this.keyspaces = keyspaces;
         this.wallMillis = wallMillis;
     }
@@ -69,7 +81,7 @@ public final class SafePoints {
             return GcScope.SHARED;
         }
         KeyspaceMeta keyspace = keyspace(keyspaceId);
-        return ownGc(keyspace) ? new GcScope(keyspaceId, keyspace.getName()) : GcScope.SHARED;
+        return scope(keyspace);
     }
 
     /**
@@ -92,108 +104,133 @@ public final class SafePoints {
         return keyspaces.get(id).orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
     }
 
-    private static boolean ownGc(KeyspaceMeta keyspace) {
-        return OWN_GC_YES.equals(keyspace.getConfigMap().get(OWN_GC));
+    private static GcScope scope(KeyspaceMeta keyspace) {
+        return KeyspaceDirectory.managesOwnGc(keyspace)
+                ? new GcScope(keyspace.getId(), keyspace.getName())
+                : GcScope.SHARED;
     }
 
     public CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(long keyspaceId, long target) {
-        GcScope scope = drivenScope(keyspaceId);
-        return change(scope, s -> GcRules.advanceTxnSafePoint(s, target, nowMillis()));
+        return advanceTxnSafePoint(drivenScope(keyspaceId), target);
+    }
+
+    CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(GcScope scope, long target) {
+        return change(
+                scope,
+                BarrierSelection.BLOCKERS,
+                s -> GcRules.advanceTxnSafePoint(s, target, nowMillis()));
     }
 
     public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
-        return change(drivenScope(keyspaceId), s -> GcRules.advanceGcSafePoint(s, target));
+        return change(
+                drivenScope(keyspaceId),
+                BarrierSelection.NONE,
+                s -> GcRules.advanceGcSafePoint(s, target));
     }
 
     /** For old clients, see {@link GcRules#raiseGcSafePoint}. */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
-        return change(drivenScope(keyspaceId), s -> GcRules.raiseGcSafePoint(s, target));
+        return change(
+                drivenScope(keyspaceId),
+                BarrierSelection.NONE,
+                s -> GcRules.raiseGcSafePoint(s, target));
     }
 
     /** The GC safe point of a scope that is driven through this keyspace. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
-        return store.safePoints(drivenScope(keyspaceId)).thenApply(GcState::gcSafePoint);
+        GcScope scope = drivenScope(keyspaceId);
+        return store.read(view -> view.state(scope, BarrierSelection.NONE).gcSafePoint());
     }
 
     public CompletableFuture<Barrier> setBarrier(
-            long keyspaceId, String id, long ts, long ttlSeconds) {
+            long keyspaceId, Bytes id, long ts, long ttlSeconds) {
         // PD looks at it even before the keyspace.
         decided(
                 () -> {
                     GcRules.requireLifetime(ttlSeconds);
                     return null;
                 });
-        GcScope scope = scope(keyspaceId);
-        return change(scope, s -> GcRules.setBarrier(s, id, ts, ttlSeconds, nowMillis()));
+        return change(
+                scope(keyspaceId),
+                BarrierSelection.scoped(id),
+                s -> GcRules.setBarrier(s, id, ts, ttlSeconds, nowMillis()));
     }
 
     /** The future has the barrier that was there. */
-    public CompletableFuture<Optional<Barrier>> deleteBarrier(long keyspaceId, String id) {
-        return change(scope(keyspaceId), s -> GcRules.deleteBarrier(s, id));
+    public CompletableFuture<Optional<Barrier>> deleteBarrier(long keyspaceId, Bytes id) {
+        return change(
+                scope(keyspaceId), BarrierSelection.scoped(id), s -> GcRules.deleteBarrier(s, id));
     }
 
-    /** The same for whatever an old service has left behind. */
-    public CompletableFuture<Optional<Barrier>> removeService(String id) {
-        return change(GcScope.SHARED, s -> GcRules.removeService(s, id));
-    }
-
-    public CompletableFuture<Barrier> setGlobalBarrier(String id, long ts, long ttlSeconds) {
-        return store.changeAfter(
+    /**
+     * Deletes a shared barrier for an operator, who may give the id or its {@linkplain
+     * BarrierIds#display displayed form}.
+     */
+    public CompletableFuture<Optional<Barrier>> removeService(Bytes name) {
+        return change(
                 GcScope.SHARED,
-                state ->
-                        newestTxnSafePoint()
-                                .thenApply(
-                                        newest ->
-                                                decided(
-                                                        () ->
-                                                                GcRules.setGlobalBarrier(
-                                                                        state,
-                                                                        id,
-                                                                        ts,
-                                                                        ttlSeconds,
-                                                                        nowMillis(),
-                                                                        newest))));
+                BarrierSelection.SCOPED,
+                s -> GcRules.removeService(s, idOf(name, s)));
+    }
+
+    private static Bytes idOf(Bytes name, GcState state) {
+        if (state.barriers().containsKey(name)) {
+            return name;
+        }
+        return state.barriers().keySet().stream()
+                .filter(id -> Bytes.utf8(BarrierIds.display(id)).equals(name))
+                .findFirst()
+                .orElse(name);
+    }
+
+    public CompletableFuture<Barrier> setGlobalBarrier(Bytes id, long ts, long ttlSeconds) {
+        return store.change(
+                GcScope.SHARED,
+                BarrierSelection.global(id),
+                (s, view) -> {
+                    GcRules.OwnedTxnSafePoint newest = newestTxnSafePoint(view);
+                    return decided(
+                            () ->
+                                    GcRules.setGlobalBarrier(
+                                            s, id, ts, ttlSeconds, nowMillis(), newest));
+                });
     }
 
     /** The future has the barrier that was there. */
-    public CompletableFuture<Optional<Barrier>> deleteGlobalBarrier(String id) {
-        return change(GcScope.SHARED, s -> GcRules.deleteGlobalBarrier(s, id));
+    public CompletableFuture<Optional<Barrier>> deleteGlobalBarrier(Bytes id) {
+        return change(
+                GcScope.SHARED,
+                BarrierSelection.global(id),
+                s -> GcRules.deleteGlobalBarrier(s, id));
     }
 
     /** The largest transaction safe point of all scopes. */
     CompletableFuture<GcRules.OwnedTxnSafePoint> newestTxnSafePoint() {
-        return GcStore.all(
-                        scopes().stream()
-                                .map(
-                                        scope ->
-                                                store.safePoints(scope)
-                                                        .thenApply(state -> owned(scope, state)))
-                                .toList())
-                .thenApply(
-                        all ->
-                                all.stream()
-                                        .max((a, b) -> Long.compareUnsigned(a.ts(), b.ts()))
-                                        .orElseThrow());
+        return store.read(this::newestTxnSafePoint);
     }
 
-    private static GcRules.OwnedTxnSafePoint owned(GcScope scope, GcState state) {
-        return new GcRules.OwnedTxnSafePoint(
-                state.txnSafePoint(),
-                scope.shared()
-                        ? scope.name()
-                        : "{ name: %s, id: %d }"
-                                .formatted(GoQuote.of(scope.name()), scope.keyspaceId()));
-    }
-
-    /** The shared scope first, then the enabled keyspaces that manage their own. */
-    private List<GcScope> scopes() {
-        List<GcScope> scopes = new ArrayList<>(List.of(GcScope.SHARED));
-        for (KeyspaceMeta keyspace : enabled()) {
-            if (ownGc(keyspace)) {
-                scopes.add(new GcScope(keyspace.getId(), keyspace.getName()));
+    /** A keyspace whose record is unreadable may have its own safe point, so it is included. */
+    private GcRules.OwnedTxnSafePoint newestTxnSafePoint(GcStore.View view) {
+        List<GcScope> scopes = new ArrayList<>();
+        enabled().stream()
+                .filter(KeyspaceDirectory::managesOwnGc)
+                .forEach(keyspace -> scopes.add(scope(keyspace)));
+        keyspaces.unreadableIds().forEach(id -> scopes.add(new GcScope(id, "")));
+        GcScope owner = GcScope.SHARED;
+        long newest = view.txnSafePoint(owner);
+        for (GcScope scope : scopes) {
+            long ts = view.txnSafePoint(scope);
+            if (Long.compareUnsigned(ts, newest) > 0) {
+                newest = ts;
+                owner = scope;
             }
         }
-        return scopes;
+        return new GcRules.OwnedTxnSafePoint(
+                newest,
+                owner.shared()
+                        ? owner.name()
+                        : "{ name: %s, id: %d }"
+                                .formatted(GoQuote.of(owner.name()), owner.keyspaceId()));
     }
 
     private List<KeyspaceMeta> enabled() {
@@ -208,34 +245,44 @@ public final class SafePoints {
      * @param barriers whether barriers are wanted; without them it costs less
      */
     public CompletableFuture<Scoped> state(long keyspaceId, boolean barriers) {
-        return state(scope(keyspaceId), barriers);
+        GcScope scope = scope(keyspaceId);
+        return store.read(view -> state(view, scope, barriers));
     }
 
-    private CompletableFuture<Scoped> state(GcScope scope, boolean barriers) {
-        return (barriers ? store.state(scope) : store.safePoints(scope))
-                .thenApply(state -> new Scoped(scope.keyspaceId(), !scope.shared(), state));
+    private static Scoped state(GcStore.View view, GcScope scope, boolean barriers) {
+        return scoped(
+                view, scope, barriers ? BarrierSelection.SCOPED_AND_GLOBAL : BarrierSelection.NONE);
+    }
+
+    private static Scoped scoped(GcStore.View view, GcScope scope, BarrierSelection selection) {
+        return new Scoped(scope.keyspaceId(), !scope.shared(), view.state(scope, selection));
     }
 
     /**
-     * The shared state first, then all enabled keyspaces; those that do not manage their own
-     * garbage collection have an empty state.
+     * Returns the shared state, which alone has the global barriers, then all enabled keyspaces.
+     * Those that do not manage their own garbage collection have an empty state.
      */
     public CompletableFuture<List<Scoped>> states(boolean barriers) {
-        List<CompletableFuture<Scoped>> states = new ArrayList<>();
-        states.add(state(GcScope.SHARED, barriers));
-        for (KeyspaceMeta keyspace : enabled()) {
-            states.add(
-                    ownGc(keyspace)
-                            ? state(new GcScope(keyspace.getId(), keyspace.getName()), barriers)
-                            : CompletableFuture.completedFuture(
-                                    new Scoped(
-                                            keyspace.getId(), false, GcState.ofSafePoints(0, 0))));
-        }
-        return GcStore.all(states);
+        BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;
+        GcState empty = GcState.ofSafePoints(0, 0);
+        return store.read(
+                view -> {
+                    List<Scoped> states = new ArrayList<>();
+                    states.add(state(view, GcScope.SHARED, barriers));
+                    for (KeyspaceMeta keyspace : enabled()) {
+                        states.add(
+                                KeyspaceDirectory.managesOwnGc(keyspace)
+                                        ? scoped(view, scope(keyspace), own)
+                                        : new Scoped(keyspace.getId(), false, empty));
+                    }
+                    return states;
+                });
     }
 
-    <T> CompletableFuture<T> change(GcScope scope, Function<GcState, GcChange<T>> decision) {
-        return store.change(scope, state -> decided(() -> decision.apply(state)));
+    private <T> CompletableFuture<T> change(
+            GcScope scope, BarrierSelection selection, Function<GcState, GcChange<T>> decision) {
+        return store.change(
+                scope, selection, (state, view) -> decided(() -> decision.apply(state)));
     }
 
     private static <T> T decided(Supplier<T> decision) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.server.pd.gc;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.Blocker;
@@ -18,9 +19,9 @@ import org.pdtoolkit.wire.DataErrors;
  */
 public final class ServiceSafePoints {
     /** Backups protect the whole cluster. */
-    private static final String BACKUP = "native_br";
+    private static final Bytes BACKUP = Bytes.utf8("native_br");
 
-    private static final String SESSION = "tidb_min_start_ts_";
+    private static final Bytes SESSION = Bytes.utf8("tidb_min_start_ts_");
 
     private final SafePoints safePoints;
 
@@ -29,7 +30,7 @@ public final class ServiceSafePoints {
      *
      * @param service whose it is
      */
-    public record Smallest(String service, long ts) {}
+    public record Smallest(Bytes service, long ts) {}
 
     public ServiceSafePoints(SafePoints safePoints) {
         this.safePoints = safePoints;
@@ -40,7 +41,7 @@ public final class ServiceSafePoints {
      * that is too old changes nothing; the caller finds out by the answer.
      */
     public CompletableFuture<Smallest> update(
-            long keyspaceId, String service, long ts, long ttlSeconds) {
+            long keyspaceId, Bytes service, long ts, long ttlSeconds) {
         GcScope scope = safePoints.scope(keyspaceId);
         if (service.equals(GcRules.COLLECTOR)) {
             return advance(scope, ts, ttlSeconds);
@@ -66,9 +67,7 @@ public final class ServiceSafePoints {
             throw new Refusal(DataErrors.GC_COLLECTOR_TTL);
         }
         return safePoints
-                .change(
-                        scope,
-                        state -> GcRules.advanceTxnSafePoint(state, ts, safePoints.nowMillis()))
+                .advanceTxnSafePoint(scope, ts)
                 .thenApply(
                         advance ->
                                 advance.reached() == ts
@@ -77,8 +76,8 @@ public final class ServiceSafePoints {
                                                 service(advance.blocker()), advance.reached()));
     }
 
-    private static String service(Optional<Blocker> blocker) {
-        return blocker.map(b -> b.kind() == Blocker.Kind.SESSION ? SESSION + b.id() : b.id())
+    private static Bytes service(Optional<Blocker> blocker) {
+        return blocker.map(b -> b.kind() == Blocker.Kind.SESSION ? SESSION.concat(b.id()) : b.id())
                 .orElseThrow();
     }
 

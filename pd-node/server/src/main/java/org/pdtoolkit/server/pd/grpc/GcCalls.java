@@ -2,9 +2,11 @@ package org.pdtoolkit.server.pd.grpc;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.GcRules;
 import org.pdtoolkit.placement.gc.GcState;
+import org.pdtoolkit.server.pd.gc.BarrierIds;
 import org.pdtoolkit.server.pd.gc.BlockerText;
 import org.pdtoolkit.server.pd.gc.GcScope;
 import org.pdtoolkit.server.pd.gc.SafePoints;
@@ -130,7 +132,7 @@ public final class GcCalls implements PdCalls {
 
     private GCBarrierInfo message(Barrier barrier) {
         return GCBarrierInfo.newBuilder()
-                .setBarrierId(barrier.id())
+                .setBarrierId(BarrierIds.display(barrier.id()))
                 .setBarrierTs(barrier.ts())
                 .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
                 .build();
@@ -142,7 +144,7 @@ public final class GcCalls implements PdCalls {
 
     private GlobalGCBarrierInfo globalMessage(Barrier barrier) {
         return GlobalGCBarrierInfo.newBuilder()
-                .setBarrierId(barrier.id())
+                .setBarrierId(BarrierIds.display(barrier.id()))
                 .setBarrierTs(barrier.ts())
                 .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
                 .build();
@@ -186,7 +188,7 @@ public final class GcCalls implements PdCalls {
         return safePoints
                 .setBarrier(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
-                        request.getBarrierId(),
+                        Bytes.utf8(request.getBarrierId()),
                         request.getBarrierTs(),
                         request.getTtlSeconds())
                 .thenApply(
@@ -205,7 +207,7 @@ public final class GcCalls implements PdCalls {
         return safePoints
                 .deleteBarrier(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
-                        request.getBarrierId())
+                        Bytes.utf8(request.getBarrierId()))
                 .thenApply(
                         deleted -> {
                             DeleteGCBarrierResponse.Builder response =
@@ -219,7 +221,9 @@ public final class GcCalls implements PdCalls {
             SetGlobalGCBarrierRequest request) {
         return safePoints
                 .setGlobalBarrier(
-                        request.getBarrierId(), request.getBarrierTs(), request.getTtlSeconds())
+                        Bytes.utf8(request.getBarrierId()),
+                        request.getBarrierTs(),
+                        request.getTtlSeconds())
                 .thenApply(
                         set ->
                                 SetGlobalGCBarrierResponse.newBuilder()
@@ -235,7 +239,7 @@ public final class GcCalls implements PdCalls {
     private CompletionStage<DeleteGlobalGCBarrierResponse> deleteGlobalBarrier(
             DeleteGlobalGCBarrierRequest request) {
         return safePoints
-                .deleteGlobalBarrier(request.getBarrierId())
+                .deleteGlobalBarrier(Bytes.utf8(request.getBarrierId()))
                 .thenApply(
                         deleted -> {
                             DeleteGlobalGCBarrierResponse.Builder response =

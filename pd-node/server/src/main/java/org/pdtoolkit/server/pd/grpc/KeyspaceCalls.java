@@ -3,11 +3,9 @@ package org.pdtoolkit.server.pd.grpc;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -115,9 +113,7 @@ public final class KeyspaceCalls implements PdCalls {
                 kv.range(Op.Range.of(all))
                         .thenApply(
                                 found -> {
-                                    List<Bytes> records =
-                                            found.pairs().stream().map(KeyValue::value).toList();
-                                    message(records).ifPresent(client::onNext);
+                                    message(found.pairs()).ifPresent(client::onNext);
                                     return new WatchRequest(
                                             all, found.revision() + 1, false, false, true);
                                 }),
@@ -126,13 +122,17 @@ public final class KeyspaceCalls implements PdCalls {
                 new Form());
     }
 
-    private Optional<WatchKeyspacesResponse> message(List<Bytes> records) {
+    private Optional<WatchKeyspacesResponse> message(List<KeyValue> records) {
         if (records.isEmpty()) {
             return Optional.empty();
         }
         WatchKeyspacesResponse.Builder message =
                 WatchKeyspacesResponse.newBuilder().setHeader(checks.header());
-        records.forEach(record -> message.addKeyspaces(KeyspaceDirectory.decoded(record)));
+        int root = keys.key("").size();
+        for (KeyValue record : records) {
+            KeyspaceDirectory.readable(record.key().toUtf8().substring(root), record.value())
+                    .ifPresent(message::addKeyspaces);
+        }
         return Optional.of(message.build());
     }
 
@@ -140,9 +140,7 @@ public final class KeyspaceCalls implements PdCalls {
         @Override
         public Optional<WatchKeyspacesResponse> changes(
                 long revision, List<WatchListener.Event> events) {
-            List<Bytes> records = new ArrayList<>();
-            events.forEach(event -> records.add(event.pair().value()));
-            return message(records);
+            return message(events.stream().map(WatchListener.Event::pair).toList());
         }
 
         @Override

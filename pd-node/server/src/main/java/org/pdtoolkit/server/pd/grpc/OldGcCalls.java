@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.tso.Timestamps;
@@ -98,19 +99,21 @@ public final class OldGcCalls implements PdCalls {
                         never ->
                                 services.update(
                                                 GcScope.NO_KEYSPACE,
-                                                request.getServiceId().toStringUtf8(),
+                                                Bytes.wrap(request.getServiceId().toByteArray()),
                                                 request.getSafePoint(),
                                                 request.getTTL())
                                         .thenApply(
                                                 smallest ->
                                                         UpdateServiceGCSafePointResponse
                                                                 .newBuilder()
-                                                                .setServiceId(
-                                                                        ByteString.copyFromUtf8(
-                                                                                smallest.service()))
+                                                                .setServiceId(serviceId(smallest))
                                                                 .setTTL(never)
                                                                 .setMinSafePoint(smallest.ts())
                                                                 .build()));
+    }
+
+    private static ByteString serviceId(ServiceSafePoints.Smallest smallest) {
+        return ByteString.copyFrom(smallest.service().asByteBuffer());
     }
 
     /**
@@ -148,16 +151,14 @@ public final class OldGcCalls implements PdCalls {
                         never ->
                                 services.update(
                                                 Integer.toUnsignedLong(request.getKeyspaceId()),
-                                                request.getServiceId().toStringUtf8(),
+                                                Bytes.wrap(request.getServiceId().toByteArray()),
                                                 request.getSafePoint(),
                                                 request.getTtl())
                                         .thenApply(
                                                 smallest ->
                                                         UpdateServiceSafePointV2Response
                                                                 .newBuilder()
-                                                                .setServiceId(
-                                                                        ByteString.copyFromUtf8(
-                                                                                smallest.service()))
+                                                                .setServiceId(serviceId(smallest))
                                                                 .setTtl(never)
                                                                 .setMinSafePoint(smallest.ts())
                                                                 .build()));

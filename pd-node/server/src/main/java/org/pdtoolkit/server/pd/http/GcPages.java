@@ -2,13 +2,17 @@ package org.pdtoolkit.server.pd.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.GcRules;
 import org.pdtoolkit.placement.gc.GcState;
+import org.pdtoolkit.server.pd.gc.BarrierIds;
 import org.pdtoolkit.server.pd.gc.GcScope;
 import org.pdtoolkit.server.pd.gc.SafePoints;
 import org.pdtoolkit.server.port.HttpCall;
@@ -34,7 +38,7 @@ public final class GcPages implements Pages {
     @Override
     public void addTo(Router router) {
         router.add("GET", SERVICES, this::services)
-                .add("DELETE", SERVICES + "/{id}", this::delete)
+                .add("DELETE", SERVICES + "/{%id}", this::delete)
                 .add(
                         "GET",
                         SecondApi.ROOT + "/gc/safepoint/{keyspace}",
@@ -58,7 +62,7 @@ public final class GcPages implements Pages {
         json.writeArrayFieldStart("service_gc_safe_points");
         for (Barrier service : services) {
             json.writeStartObject();
-            json.writeStringField("service_id", service.id());
+            json.writeStringField("service_id", BarrierIds.display(service.id()));
             json.writeNumberField("expired_at", service.expirySeconds());
             GoJson.unsignedField(json, "safe_point", service.ts());
             json.writeEndObject();
@@ -76,10 +80,16 @@ public final class GcPages implements Pages {
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         return safePoints
-                .removeService(variables.get(0))
+                .removeService(percentDecoded(variables.get(0)))
                 .thenApply(
                         done -> Replies.message(200, "Delete service GC safepoint successfully."))
                 .exceptionally(Replies::failed);
+    }
+
+    /** Decodes to bytes. ISO 8859-1 maps each byte to the character of the same number. */
+    private static Bytes percentDecoded(String segment) {
+        String latin = URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+        return Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private CompletionStage<HttpReply> keyspace(HttpCall call, List<String> variables) {

@@ -33,8 +33,6 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  */
 public final class KeyspacePages implements Pages {
     private static final String KEYSPACES = SecondApi.ROOT + "/keyspaces";
-    private static final String OWN_GC = "gc_management_type";
-    private static final String OWN_GC_YES = "keyspace_level";
     private static final String BOUND_TYPE = "region_bound_type";
     private static final String CREATE = "CreateKeyspaceParams";
     private static final String CREATE_BY_ID = "CreateKeyspaceByIDParams";
@@ -168,7 +166,8 @@ public final class KeyspacePages implements Pages {
     private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
         Map<?, ?> body = SecondApi.body(call, UPDATE);
         Map<String, Optional<String>> changes = SecondApi.texts(body, "config", UPDATE);
-        if (changes.getOrDefault(OWN_GC, Optional.empty()).filter(OWN_GC_YES::equals).isPresent()) {
+        if (Optional.of(KeyspaceDirectory.KEYSPACE_LEVEL_GC)
+                .equals(changes.get(KeyspaceDirectory.GC_MODE))) {
             throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
         }
         if (changes.containsKey(BOUND_TYPE)) {

@@ -1,12 +1,14 @@
 package org.pdtoolkit.server.pd.keyspace;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
@@ -26,6 +28,11 @@ public final class KeyspaceDirectory {
      */
     static final String BOUND_TYPE = "region_bound_type";
 
+    /** Setting of a keyspace: {@link #KEYSPACE_LEVEL_GC} gives it its own safe points. */
+    public static final String GC_MODE = "gc_management_type";
+
+    public static final String KEYSPACE_LEVEL_GC = "keyspace_level";
+
     private final Supplier<Records> records;
 
     /**
@@ -35,15 +42,48 @@ public final class KeyspaceDirectory {
         this.records = records;
     }
 
-    public Optional<KeyspaceMeta> get(long id) {
-        Records now = records.get();
-        return Optional.ofNullable(now.get(KeyspaceRecords.meta(id)))
-                .map(record -> MetaServiceGroups.shown(now, List.of(decoded(record))).get(0));
+    public static boolean managesOwnGc(KeyspaceMeta keyspace) {
+        return KEYSPACE_LEVEL_GC.equals(keyspace.getConfigMap().get(GC_MODE));
     }
 
+    /**
+     * @throws Refusal the keyspace's record cannot be parsed
+     */
+    public Optional<KeyspaceMeta> get(long id) {
+        Records now = records.get();
+        return parsed(now, KeyspaceRecords.meta(id), KeyspaceRecords::parseMeta)
+                .map(keyspace -> MetaServiceGroups.shown(now, List.of(keyspace)).get(0));
+    }
+
+    /**
+     * @throws Refusal one of the keyspace's records cannot be parsed
+     */
     public Optional<KeyspaceMeta> named(String name) {
-        Bytes id = records.get().get(KeyspaceRecords.IDS + name);
-        return id == null ? Optional.empty() : get(Long.parseLong(id.toUtf8()));
+        return parsed(
+                        records.get(),
+                        KeyspaceRecords.IDS + name,
+                        (path, id) -> KeyspaceRecords.parseId(id))
+                .flatMap(this::get)
+                .filter(keyspace -> keyspace.getName().equals(name));
+    }
+
+    private static <T> Optional<T> parsed(
+            Records records, String path, BiFunction<String, Bytes, T> parser) {
+        try {
+            return Optional.ofNullable(records.get(path)).map(value -> parser.apply(path, value));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(DataErrors.KEYSPACE_UNREADABLE, path, e.getMessage());
+        }
+    }
+
+    /** Returns the ids of the keyspaces that lists omit because their records cannot be parsed. */
+    public List<Long> unreadableIds() {
+        return records.get().under(METAS).entrySet().stream()
+                .filter(record -> readable(record.getKey(), record.getValue()).isEmpty())
+                .map(record -> record.getKey().substring(METAS.length()))
+                .filter(id -> id.matches("\\d{8}"))
+                .map(Long::valueOf)
+                .toList();
     }
 
     /** The keys of a keyspace: those of raw clients, and those of transactions. */
@@ -68,18 +108,18 @@ public final class KeyspaceDirectory {
         Records now = records.get();
         return MetaServiceGroups.shown(
                 now,
-                now.under(METAS).tailMap(KeyspaceRecords.meta(from)).values().stream()
+                now.under(METAS).tailMap(KeyspaceRecords.meta(from)).entrySet().stream()
+                        .flatMap(record -> readable(record.getKey(), record.getValue()).stream())
                         .limit(limit == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(limit))
-                        .map(KeyspaceDirectory::decoded)
                         .toList());
     }
 
-    /** A record below {@link #METAS}. */
-    public static KeyspaceMeta decoded(Bytes record) {
+    /** Parses a record below {@link #METAS}; empty if it is unreadable. */
+    public static Optional<KeyspaceMeta> readable(String path, Bytes record) {
         try {
-            return KeyspaceMeta.parseFrom(record.asByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a keyspace's record is damaged", e);
+            return Optional.of(KeyspaceRecords.parseMeta(path, record));
+        } catch (IllegalArgumentException reportedByKeyspaceRecords) {
+            return Optional.empty();
         }
     }
 }

@@ -1,10 +1,14 @@
 package org.pdtoolkit.server.pd.keyspace;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
@@ -31,9 +35,45 @@ public final class KeyspaceRecords implements RecordReader {
         this.wallMillis = wallMillis;
     }
 
-    static long lastId(Records records) {
+    /** Returns the next id that no keyspace has; ids chosen by clients are skipped. */
+    static long nextId(Records records) {
         Bytes last = records.get(LAST_ID);
-        return last == null ? 0 : last.toLong();
+        long id = last == null || !isId(last) ? 1 : last.toLong() + 1;
+        while (records.get(meta(id)) != null) {
+            id++;
+        }
+        return id;
+    }
+
+    private static boolean isId(Bytes last) {
+        return last.size() == Long.BYTES
+                && Long.compareUnsigned(last.toLong(), KeyspaceDirectory.ID_MAX) <= 0;
+    }
+
+    /**
+     * @throws IllegalArgumentException the value is not the keyspace that the path names
+     */
+    static KeyspaceMeta parseMeta(String path, Bytes value) {
+        KeyspaceMeta keyspace;
+        try {
+            keyspace = KeyspaceMeta.parseFrom(value.asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a KeyspaceMeta message: " + e.getMessage(), e);
+        }
+        if (!path.equals(meta(Integer.toUnsignedLong(keyspace.getId())))
+                || keyspace.getName().isEmpty()
+                || keyspace.getState() == KeyspaceState.UNRECOGNIZED) {
+            throw new IllegalArgumentException(
+                    "the keyspace has a wrong id, no name or an unknown state");
+        }
+        return keyspace;
+    }
+
+    /**
+     * @throws IllegalArgumentException the value is not a decimal number
+     */
+    static long parseId(Bytes value) {
+        return Integer.toUnsignedLong(Integer.parseUnsignedInt(value.toUtf8()));
     }
 
     static String meta(long id) {
@@ -44,7 +84,7 @@ public final class KeyspaceRecords implements RecordReader {
     }
 
     /** All that is stored of one keyspace, its label rule included. */
-    static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
+    private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
         long id = keyspace.getId();
         return Map.of(
                 meta(id),
@@ -55,21 +95,50 @@ public final class KeyspaceRecords implements RecordReader {
                 KeyspaceBounds.rule(id, kind));
     }
 
-    /** The keyspace of those who name none. */
+    /** Adds the writes that create a keyspace, and returns it as clients see it. */
+    static KeyspaceMeta create(KeyspaceMeta created, Records records, Change.Writes writes) {
+        MetaServiceGroups groups = MetaServiceGroups.of(records);
+        KeyspaceMeta keyspace = groups.assigned(created, writes);
+        stored(keyspace, KeyspaceSettings.of(records).kind()).forEach(writes::put);
+        return groups.shown(keyspace);
+    }
+
+    /** Returns the default keyspace and those of {@code keyspace.pre-alloc}, if absent. */
     @Override
     public Map<String, Bytes> missing(Records records) {
-        if (records.get(meta(KeyspaceRules.DEFAULT_ID)) != null) {
-            return Map.of();
+        KeyspaceSettings settings = KeyspaceSettings.of(records);
+        Map<String, Bytes> missing = new HashMap<>();
+        if (records.get(meta(KeyspaceRules.DEFAULT_ID)) == null) {
+            Map<String, String> config =
+                    Map.of(KeyspaceDirectory.BOUND_TYPE, settings.kind().text());
+            missing.putAll(
+                    stored(
+                            enabled(KeyspaceRules.DEFAULT_ID, KeyspaceRules.DEFAULT_NAME, config),
+                            settings.kind()));
         }
-        KeyspaceBounds.Kind kind = KeyspaceSettings.of(records).kind();
-        return stored(
-                KeyspaceRules.created(
-                        KeyspaceRules.DEFAULT_ID,
-                        KeyspaceRules.DEFAULT_NAME,
-                        KeyspaceState.ENABLED,
-                        Map.of(KeyspaceDirectory.BOUND_TYPE, kind.text()),
-                        wallMillis.getAsLong() / MILLIS_PER_SECOND),
-                kind);
+        Records now = records;
+        for (String name : settings.preAlloc()) {
+            long id = nextId(now);
+            if (KeyspaceRules.isLegalName(name)
+                    && now.get(IDS + name) == null
+                    && id <= KeyspaceDirectory.ID_MAX) {
+                Change.Writes writes = new Change.Writes().put(LAST_ID, Bytes.ofLong(id));
+                create(enabled(id, name, Map.of()), now, writes);
+                Map<String, Optional<Bytes>> written = writes.answer(name).writes();
+                written.forEach((path, value) -> missing.put(path, value.orElseThrow()));
+                now = now.with(written);
+            }
+        }
+        return missing;
+    }
+
+    private KeyspaceMeta enabled(long id, String name, Map<String, String> config) {
+        return KeyspaceRules.created(
+                id,
+                name,
+                KeyspaceState.ENABLED,
+                config,
+                wallMillis.getAsLong() / MILLIS_PER_SECOND);
     }
 
     @Override
@@ -78,7 +147,27 @@ public final class KeyspaceRecords implements RecordReader {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(KeyspaceDirectory.METAS)) {
+            parseMeta(path, value);
+        } else if (path.startsWith(IDS)) {
+            parseId(value);
+        } else if (path.startsWith(MetaServiceGroups.STATUSES)) {
+            MetaServiceGroups.parseStatus(value);
+        } else if (!isId(value)) {
+            throw new IllegalArgumentException("not a keyspace id in 8 bytes");
+        }
+    }
+
+    /** Only reports unreadable records; {@link KeyspaceDirectory} parses them on demand. */
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
-        // KeyspaceDirectory decodes them when it is asked
+        for (String path : changed) {
+            try {
+                Optional.ofNullable(records.get(path)).ifPresent(value -> validate(path, value));
+            } catch (IllegalArgumentException e) {
+                into.cluster().failures().invalidRecord(path, e.getMessage());
+            }
+        }
     }
 }

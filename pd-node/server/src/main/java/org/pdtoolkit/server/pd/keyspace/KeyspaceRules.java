@@ -20,11 +20,18 @@ final class KeyspaceRules {
 
     private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
 
+    /** The default of {@code max-request-bytes}: a keyspace must fit into one gRPC response. */
+    private static final int BYTES_MAX = 1_536 << 10;
+
     /** Set by PD itself; who creates a keyspace cannot. */
     private static final Set<String> RESERVED_SETTINGS =
             Set.of(MetaServiceGroups.GROUP, MetaServiceGroups.ADDRESSES, "tso_keyspace_group_id");
 
     private KeyspaceRules() {}
+
+    static boolean isLegalName(String name) {
+        return NAME.matcher(name).matches() && !name.equals(DEFAULT_NAME);
+    }
 
     static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
@@ -55,14 +62,15 @@ final class KeyspaceRules {
             long unixSeconds) {
         Map<String, String> kept = new TreeMap<>(settings);
         kept.keySet().removeAll(RESERVED_SETTINGS);
-        return KeyspaceMeta.newBuilder()
-                .setId((int) id)
-                .setName(name)
-                .setState(state)
-                .setCreatedAt(unixSeconds)
-                .setStateChangedAt(unixSeconds)
-                .putAllConfig(kept)
-                .build();
+        return sizeChecked(
+                KeyspaceMeta.newBuilder()
+                        .setId((int) id)
+                        .setName(name)
+                        .setState(state)
+                        .setCreatedAt(unixSeconds)
+                        .setStateChangedAt(unixSeconds)
+                        .putAllConfig(kept)
+                        .build());
     }
 
     /** The keyspace in another state; the same one when it is in that state already. */
@@ -112,7 +120,30 @@ final class KeyspaceRules {
                         value.ifPresentOrElse(
                                 present -> changed.putConfig(name, present),
                                 () -> changed.removeConfig(name)));
-        return changed.build();
+        KeyspaceMeta result = changed.build();
+        if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
+            // The other scope has neither this keyspace's barriers nor its safe points.
+            throw new Refusal(
+                    DataErrors.KEYSPACE_CONFIG_FIXED,
+                    KeyspaceDirectory.GC_MODE
+                            + " cannot change from or to "
+                            + KeyspaceDirectory.KEYSPACE_LEVEL_GC
+                            + " after the keyspace is created");
+        }
+        return result.getSerializedSize() > keyspace.getSerializedSize()
+                ? sizeChecked(result)
+                : result;
+    }
+
+    private static KeyspaceMeta sizeChecked(KeyspaceMeta keyspace) {
+        if (keyspace.getSerializedSize() > BYTES_MAX) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_TOO_LARGE,
+                    keyspace.getName(),
+                    keyspace.getSerializedSize(),
+                    BYTES_MAX);
+        }
+        return keyspace;
     }
 
     private static void requireSetting(String name, Optional<String> expected, String actual) {

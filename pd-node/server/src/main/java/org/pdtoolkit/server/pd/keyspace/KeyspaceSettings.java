@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.keyspace;
 
+import java.util.List;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.SettingForm;
@@ -11,9 +12,14 @@ import org.pdtoolkit.server.pd.cluster.SettingForm;
  * @param timeoutMillis how long that may take
  * @param intervalMillis how often it is looked at
  * @param kind of the keys that count
+ * @param preAlloc names of the keyspaces that a new leader creates if they do not exist
  */
 record KeyspaceSettings(
-        boolean waits, long timeoutMillis, long intervalMillis, KeyspaceBounds.Kind kind) {
+        boolean waits,
+        long timeoutMillis,
+        long intervalMillis,
+        KeyspaceBounds.Kind kind,
+        List<String> preAlloc) {
     private static final String SECTION = "keyspace";
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final long INTERVAL_MILLIS = 50;
@@ -28,7 +34,10 @@ record KeyspaceSettings(
                         millis(
                                 config.get(SECTION, "check-region-split-interval"),
                                 INTERVAL_MILLIS)),
-                KeyspaceBounds.Kind.named(String.valueOf(config.get("pd-server", "key-type"))));
+                KeyspaceBounds.Kind.named(String.valueOf(config.get("pd-server", "key-type"))),
+                config.get(SECTION, "pre-alloc") instanceof List<?> names
+                        ? names.stream().map(String::valueOf).toList()
+                        : List.of());
     }
 
     private static long millis(Object value, long standard) {

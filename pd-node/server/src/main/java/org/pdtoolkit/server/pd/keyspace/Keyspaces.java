@@ -66,41 +66,47 @@ public final class Keyspaces {
     public CompletableFuture<KeyspaceMeta> create(
             OptionalLong wanted, String name, Map<String, String> settings) {
         KeyspaceRules.checkName(name);
-        return cluster.change(
-                        state -> {
-                            Records records = cluster.records();
-                            long last = KeyspaceRecords.lastId(records);
-                            long id = wanted.orElse(last + 1);
-                            if (directory.named(name).isPresent()
-                                    || directory.get(id).isPresent()) {
-                                throw new Refusal(DataErrors.KEYSPACE_EXISTS);
-                            }
-                            KeyspaceRules.checkId(id);
-                            KeyspaceSettings rules = KeyspaceSettings.of(records);
-                            Change.Writes writes = new Change.Writes();
-                            MetaServiceGroups groups = MetaServiceGroups.of(records);
-                            KeyspaceMeta keyspace =
-                                    groups.assigned(
-                                            KeyspaceRules.created(
-                                                    id,
-                                                    name,
-                                                    rules.waits()
-                                                            ? KeyspaceState.DISABLED
-                                                            : KeyspaceState.ENABLED,
-                                                    settings,
-                                                    unixSeconds()),
-                                            writes);
-                            if (wanted.isEmpty()) {
-                                writes.put(KeyspaceRecords.LAST_ID, Bytes.ofLong(id));
-                            }
-                            KeyspaceRecords.stored(keyspace, rules.kind()).forEach(writes::put);
-                            return writes.answer(groups.shown(keyspace));
-                        })
+        return cluster.change(state -> creation(wanted, name, settings))
                 .thenCompose(
-                        keyspace ->
-                                keyspace.getState() == KeyspaceState.ENABLED
-                                        ? CompletableFuture.completedFuture(keyspace)
-                                        : enabledWhenSplit(keyspace));
+                        created ->
+                                created.awaitsSplit()
+                                        ? enabledWhenSplit(created.keyspace())
+                                        : CompletableFuture.completedFuture(created.keyspace()));
+    }
+
+    private record Created(KeyspaceMeta keyspace, boolean awaitsSplit) {}
+
+    /** Also repairs an unreadable record or name index, given the keyspace's own id and name. */
+    private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
+        Records records = cluster.records();
+        long id = wanted.orElseGet(() -> KeyspaceRecords.nextId(records));
+        String path = KeyspaceRecords.meta(id);
+        Optional<Bytes> record = Optional.ofNullable(records.get(path));
+        Optional<KeyspaceMeta> existing =
+                record.flatMap(value -> KeyspaceDirectory.readable(path, value));
+        Bytes index = Bytes.utf8(Long.toString(id));
+        boolean indexed = index.equals(records.get(KeyspaceRecords.IDS + name));
+        Change.Writes writes = new Change.Writes();
+        if (!indexed && existing.filter(found -> found.getName().equals(name)).isPresent()) {
+            return writes.put(KeyspaceRecords.IDS + name, index)
+                    .answer(new Created(existing.get(), false));
+        }
+        if (existing.isPresent() || (!indexed && directory.named(name).isPresent())) {
+            throw new Refusal(DataErrors.KEYSPACE_EXISTS);
+        }
+        KeyspaceRules.checkId(id);
+        if (wanted.isEmpty()) {
+            writes.put(KeyspaceRecords.LAST_ID, Bytes.ofLong(id));
+        }
+        // A repaired keyspace has data, so a split timeout must not remove it.
+        boolean waits = !indexed && record.isEmpty() && KeyspaceSettings.of(records).waits();
+        KeyspaceState state = waits ? KeyspaceState.DISABLED : KeyspaceState.ENABLED;
+        KeyspaceMeta keyspace =
+                KeyspaceRecords.create(
+                        KeyspaceRules.created(id, name, state, config, unixSeconds()),
+                        records,
+                        writes);
+        return writes.answer(new Created(keyspace, waits));
     }
 
     private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {
@@ -134,18 +140,22 @@ public final class Keyspaces {
     private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {
         long id = keyspace.getId();
         return cluster.change(
-                        state -> {
-                            Change.Writes writes = new Change.Writes();
-                            MetaServiceGroups.of(cluster.records()).moved(keyspace, null, writes);
-                            return writes.delete(KeyspaceRecords.meta(id))
-                                    .delete(KeyspaceRecords.IDS + keyspace.getName())
-                                    .delete(KeyspaceBounds.rulePath(id))
-                                    .answer(keyspace);
-                        })
-                .thenApply(
-                        done -> {
-                            throw new Refusal(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
-                        });
+                state -> {
+                    KeyspaceMeta now = directory.get(id).orElse(keyspace);
+                    if (now.getState() != KeyspaceState.DISABLED) {
+                        // An operator has taken it over, so it may have data and barriers.
+                        return Change.none(now);
+                    }
+                    Change.Writes writes = new Change.Writes();
+                    MetaServiceGroups.of(cluster.records()).moved(now, null, writes);
+                    return writes.delete(KeyspaceRecords.meta(id))
+                            .delete(KeyspaceRecords.IDS + keyspace.getName())
+                            .delete(KeyspaceBounds.rulePath(id))
+                            .<KeyspaceMeta>then(
+                                    written -> {
+                                        throw new Refusal(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
+                                    });
+                });
     }
 
     /**

@@ -65,13 +65,28 @@ public final class MetaServiceGroups {
     }
 
     private Group group(String id, Object addresses) {
-        Bytes stored = records.get(path(id));
-        Map<?, ?> status = stored == null ? Map.of() : (Map<?, ?>) JsonTree.parse(stored);
+        Map<?, ?> status = status(records.get(path(id)));
         return new Group(
                 id,
                 String.valueOf(addresses),
-                status.get("assignment_count") instanceof Number count ? count.intValue() : 0,
+                status.get("assignment_count") instanceof Long count ? count.intValue() : 0,
                 Boolean.TRUE.equals(status.get("enabled")));
+    }
+
+    /** A group whose status is missing or unreadable is disabled. */
+    private static Map<?, ?> status(Bytes stored) {
+        try {
+            return stored == null ? Map.of() : parseStatus(stored);
+        } catch (IllegalArgumentException reportedByKeyspaceRecords) {
+            return Map.of();
+        }
+    }
+
+    static Map<?, ?> parseStatus(Bytes stored) {
+        if (JsonTree.parse(stored) instanceof Map<?, ?> status) {
+            return status;
+        }
+        throw new IllegalArgumentException("not a JSON object");
     }
 
     private static String path(String id) {
@@ -107,8 +122,8 @@ public final class MetaServiceGroups {
 
     /** By the keyspaces themselves: people may set the count to anything. */
     private void requireUnused(String id) {
-        for (Bytes record : records.under(KeyspaceDirectory.METAS).values()) {
-            if (id.equals(KeyspaceDirectory.decoded(record).getConfigMap().get(GROUP))) {
+        for (KeyspaceMeta keyspace : new KeyspaceDirectory(() -> records).all()) {
+            if (id.equals(keyspace.getConfigMap().get(GROUP))) {
                 throw new Refusal(GroupErrors.META_IN_USE, id);
             }
         }

@@ -16,8 +16,6 @@ final class ClientTokens {
 
     private static final double MILLIS_PER_SECOND = 1_000;
 
-    long lastRequestMillis;
-
     /** Less than 0: owed. */
     double tokens;
 

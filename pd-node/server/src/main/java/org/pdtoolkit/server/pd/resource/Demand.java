@@ -36,9 +36,8 @@ final class Demand {
         }
     }
 
-    /** Whether the client has not asked since then. */
-    boolean silentSince(long millis) {
-        return lastMillis <= millis;
+    long lastRequestMillis() {
+        return lastMillis;
     }
 
     /** False until two requests have come. */

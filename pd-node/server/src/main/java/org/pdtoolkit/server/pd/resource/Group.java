@@ -1,6 +1,8 @@
 package org.pdtoolkit.server.pd.resource;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.resource_manager.Consumption;
@@ -21,6 +23,7 @@ final class Group {
 
     private static final int PRIORITY_MIDDLE = 8;
     private static final int NAME_MAX = 32;
+    private static final int BYTES_MAX = 4_096;
     private static final int RATE_UNLIMITED = Integer.MAX_VALUE;
 
     private final GroupTokens tokens;
@@ -62,7 +65,38 @@ final class Group {
      * @throws Refusal the description makes no sense
      */
     static Group of(GroupId id, ResourceGroup message) {
-        if (message.getName().isEmpty() || message.getName().length() > NAME_MAX) {
+        checkContent(message);
+        return checked(id, message);
+    }
+
+    /**
+     * Parses stored settings, which may predate the checks on numbers and size.
+     *
+     * @throws IllegalArgumentException the record is not that of a valid group with this id
+     */
+    static Group parse(GroupId id, Bytes record) {
+        try {
+            return checked(
+                    id, TokenAmounts.sanitized(ResourceGroup.parseFrom(record.asByteBuffer())));
+        } catch (InvalidProtocolBufferException | Refusal e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static void checkContent(ResourceGroup message) {
+        if (message.getSerializedSize() > BYTES_MAX) {
+            throw new Refusal(
+                    DataErrors.RESOURCE_GROUP_TOO_LARGE, message.getSerializedSize(), BYTES_MAX);
+        }
+        TokenAmounts.check(message);
+    }
+
+    private static Group checked(GroupId id, ResourceGroup message) {
+        String name = message.getName();
+        // An unpaired surrogate would be stored under another group's key.
+        if (name.isEmpty()
+                || name.length() > NAME_MAX
+                || !Bytes.utf8(name).toUtf8().equals(id.name())) {
             throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
         if (Integer.compareUnsigned(message.getPriority(), PRIORITY_MAX) > 0) {
@@ -139,6 +173,7 @@ final class Group {
      * @throws Refusal the change makes no sense
      */
     synchronized ResourceGroup changed(GroupId id, ResourceGroup change) {
+        checkContent(change);
         if (change.getMode() != settings.getMode()) {
             throw new Refusal(DataErrors.RESOURCE_GROUP_MODE_FIXED);
         }
@@ -174,7 +209,12 @@ final class Group {
      * @return null when the group has no rate
      */
     synchronized Grant request(
-            long client, double wanted, long periodMillis, ServiceLimit service, long nowMillis) {
+            long client,
+            double wanted,
+            long periodMillis,
+            ServiceLimit service,
+            ClientBudget budget,
+            long nowMillis) {
         if (!limited(settings)) {
             return null;
         }
@@ -186,12 +226,22 @@ final class Group {
             // A client without a limit would not ask again.
             tokens.share(new ServiceShares.Share(ServiceShares.OWN, (long) rate));
         }
+        int clients = tokens.clientCount();
         Grant grant = tokens.request(client, wanted, periodMillis, nowMillis);
+        if (tokens.clientCount() > clients && !budget.admit(tokens.clientCount())) {
+            tokens.evictClientOtherThan(client);
+        }
         Grant given = service.limited(grant, nowMillis);
         if (given.tokens() < grant.tokens()) {
             tokens.giveBack(grant.tokens() - given.tokens());
         }
         return given;
+    }
+
+    /** Forgets silent clients, and returns how many remain. */
+    synchronized int expireClients(long nowMillis) {
+        tokens.expireClients(nowMillis);
+        return tokens.clientCount();
     }
 
     /** Null when the group has no rate. */
@@ -207,19 +257,23 @@ final class Group {
 
     synchronized void consumed(Consumption more) {
         for (FieldDescriptor field : more.getAllFields().keySet()) {
-            Object before = consumption.getField(field);
-            Object sum =
-                    field.getJavaType() == FieldDescriptor.JavaType.DOUBLE
-                            ? (Object) ((Double) before + (Double) more.getField(field))
-                            : (Object) ((Long) before + (Long) more.getField(field));
-            consumption.setField(field, sum);
+            consumption.setField(field, sum(consumption.getField(field), more.getField(field)));
             used = true;
         }
     }
 
+    /** Adds to a counter. Ignores NaN, infinite and negative amounts, and does not overflow. */
+    private static Object sum(Object total, Object more) {
+        if (total instanceof Double amount) {
+            return TokenAmounts.quantity(amount + TokenAmounts.quantity((Double) more));
+        }
+        long sum = (Long) total + Math.max(0, (Long) more);
+        return sum < 0 ? Long.MAX_VALUE : sum;
+    }
+
     synchronized void restore(SavedState state) {
         tokens.restore(state.tokens());
-        consumption.clear().mergeFrom(state.consumption());
+        consumption.clear().mergeFrom(TokenAmounts.sanitized(state.consumption()));
     }
 
     synchronized SavedState state() {

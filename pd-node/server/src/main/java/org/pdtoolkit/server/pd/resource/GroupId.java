@@ -22,7 +22,7 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
     static final String KEYSPACE_SETTINGS = "resource_group/keyspace/settings/";
     static final String KEYSPACE_STATES = "resource_group/keyspace/states/";
 
-    /** Then the keyspace. Value: JSON, see {@link ServiceLimit}. */
+    /** Followed by the keyspace id. */
     static final String SERVICE_LIMITS = "resource_group/keyspace/service_limits/";
 
     private static final Comparator<GroupId> ORDER =
@@ -45,6 +45,11 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
     /** Value: JSON, see {@link SavedState}. */
     Bytes statesKey() {
         return key(STATES, KEYSPACE_STATES);
+    }
+
+    /** Value: JSON, see {@link ServiceLimit}. */
+    static Bytes serviceLimitKey(long keyspace) {
+        return Bytes.utf8(SERVICE_LIMITS + keyspace);
     }
 
     private Bytes key(String prefix, String keyspacePrefix) {

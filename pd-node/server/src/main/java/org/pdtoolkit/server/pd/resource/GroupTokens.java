@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.resource;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -63,7 +64,7 @@ final class GroupTokens {
     }
 
     void restore(Saved saved) {
-        tokens = saved.tokens();
+        tokens = TokenAmounts.balance(saved.tokens());
         filledMillis = saved.filledMillis();
         started = saved.started();
     }
@@ -97,7 +98,7 @@ final class GroupTokens {
     }
 
     void add(double more) {
-        tokens += more;
+        tokens = TokenAmounts.balance(tokens + more);
     }
 
     /** Tokens that were granted and then not given, for later. */
@@ -128,7 +129,7 @@ final class GroupTokens {
         }
         double before = asking.tokens;
         Grant grant = asking.take(wanted, periodMillis);
-        tokens -= before - asking.tokens;
+        add(asking.tokens - before);
         return grant;
     }
 
@@ -168,19 +169,40 @@ final class GroupTokens {
         started = true;
     }
 
-    /** The client that asks, if it needs anything; forgets those that have been silent for long. */
-    private ClientTokens asking(long id, double wanted, long nowMillis) {
+    int clientCount() {
+        return demands.size();
+    }
+
+    /** Forgets clients that have been silent for ten minutes. */
+    void expireClients(long nowMillis) {
         long longAgo = nowMillis - CLIENT_FORGOTTEN_MILLIS;
-        clients.values().removeIf(client -> client.lastRequestMillis <= longAgo);
-        demands.values().removeIf(demand -> demand.silentSince(longAgo));
+        if (demands.values().removeIf(demand -> demand.lastRequestMillis() <= longAgo)) {
+            clients.keySet().retainAll(demands.keySet());
+        }
+    }
+
+    /** Forgets the client that has been silent for longest; the group keeps that client's debt. */
+    void evictClientOtherThan(long kept) {
+        demands.entrySet().stream()
+                .filter(client -> client.getKey() != kept)
+                .min(Comparator.comparingLong(client -> client.getValue().lastRequestMillis()))
+                .map(Map.Entry::getKey)
+                .ifPresent(
+                        id -> {
+                            demands.remove(id);
+                            clients.remove(id);
+                        });
+    }
+
+    /** Returns the requesting client, or null if it needs no tokens. */
+    private ClientTokens asking(long id, double wanted, long nowMillis) {
+        expireClients(nowMillis);
         demands.computeIfAbsent(id, unknown -> new Demand()).asked(wanted, nowMillis);
         if (wanted == 0) {
             clients.remove(id);
             return null;
         }
-        ClientTokens client = clients.computeIfAbsent(id, unknown -> new ClientTokens());
-        client.lastRequestMillis = nowMillis;
-        return client;
+        return clients.computeIfAbsent(id, unknown -> new ClientTokens());
     }
 
     private void share(double fresh) {

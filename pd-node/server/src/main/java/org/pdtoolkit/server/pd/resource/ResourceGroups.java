@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.resource;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,26 +8,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
-import org.pdtoolkit.kv.KeyRange;
-import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.server.errors.Refusal;
-import org.pdtoolkit.server.pd.settings.ControllerSettings;
 import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.server.work.SerialQueue;
+import org.pdtoolkit.server.work.StoreSnapshot;
+import org.pdtoolkit.server.work.UnreadableKeys;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 
@@ -41,9 +38,18 @@ import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 public final class ResourceGroups implements Duty {
     private static final Logger LOG = LogManager.getLogger(ResourceGroups.class);
     private static final int WRITES_MAX = 100;
+    private static final int WAITING_MAX = 4_096;
+
+    /** Stands in for every keyspace without a limit; its rate is never set. */
+    private static final ServiceLimit NO_LIMIT = new ServiceLimit(0, 0);
 
     private final ReplicatedKv kv;
     private final LongSupplier wallMillis;
+    private final UnreadableKeys unreadable;
+    private final ClientBudget clientBudget = ClientBudget.ofHeap();
+
+    /** Orders writes, so that memory follows the store and each sees the quota after the last. */
+    private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
     /** Null while this member does not lead. */
     private volatile Held held;
@@ -63,10 +69,16 @@ public final class ResourceGroups implements Duty {
         }
     }
 
+    public ResourceGroups(ReplicatedKv kv, LongSupplier wallMillis) {
+        this(kv, wallMillis, new UnreadableKeys());
+    }
+
     /**
      * @param wallMillis unix time, by which tokens come in
+     * @param unreadable receives the records that cannot be parsed
      */
-    public ResourceGroups(ReplicatedKv kv, LongSupplier wallMillis) {
+    public ResourceGroups(ReplicatedKv kv, LongSupplier wallMillis, UnreadableKeys unreadable) {
+        this.unreadable = unreadable;
         this.kv = kv;
         this.wallMillis = wallMillis;
     }
@@ -89,102 +101,34 @@ public final class ResourceGroups implements Duty {
     public void begin(List<Compare> guard, Consumer<String> done) {
         Held begun = new Held(guard);
         held = begun;
-        List<String> prefixes =
-                List.of(
-                        GroupId.SETTINGS,
-                        GroupId.KEYSPACE_SETTINGS,
-                        GroupId.STATES,
-                        GroupId.KEYSPACE_STATES);
-        // What leaders before have written is applied here, and no other member writes.
-        List<Op> reads = new ArrayList<>();
-        prefixes.forEach(prefix -> reads.add(all(prefix)));
-        reads.add(Op.Range.of(ControllerSettings.KEY).asSerializable());
-        reads.add(all(GroupId.SERVICE_LIMITS));
-        var unused =
-                kv.txn(Op.Txn.when(List.of(), reads))
-                        .thenCompose(
-                                found -> {
-                                    each(found, 0, GroupId.SETTINGS, (id, v) -> load(begun, id, v));
-                                    each(
-                                            found,
-                                            1,
-                                            GroupId.KEYSPACE_SETTINGS,
-                                            (id, v) -> load(begun, id, v));
-                                    each(
-                                            found,
-                                            2,
-                                            GroupId.STATES,
-                                            (id, v) -> restore(begun, id, v));
-                                    each(
-                                            found,
-                                            3,
-                                            GroupId.KEYSPACE_STATES,
-                                            (id, v) -> restore(begun, id, v));
-                                    range(found, prefixes.size() + 1)
-                                            .pairs()
-                                            .forEach(pair -> loadLimit(begun, pair));
-                                    return found(begun, range(found, prefixes.size()).first());
-                                })
-                        .whenComplete(
-                                (written, failure) ->
-                                        done.accept(
-                                                failure == null
-                                                        ? null
-                                                        : KvException.unwrapped(failure)
-                                                                .getMessage()));
+        clientBudget.recount(0);
+        CompletableFuture.completedFuture(begun)
+                .thenCompose(this::load)
+                .whenComplete(
+                        (written, failure) ->
+                                done.accept(
+                                        failure == null
+                                                ? null
+                                                : KvException.unwrapped(failure).getMessage()));
+    }
+
+    /** Earlier leaders' writes are applied here, and no other member writes, so reads are local. */
+    private CompletableFuture<Void> load(Held begun) {
+        GroupLoader loader = new GroupLoader(new StoreSnapshot(kv::range, 0), unreadable);
+        loader.loadGroups(begun.groups());
+        loader.loadLimits(begun.limits(), nowMillis());
+        GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
+        Group fresh = Group.of(id, Group.defaultSettings());
+        boolean absent = begun.groups().putIfAbsent(id, fresh) == null;
+        // Not subject to the quota: a full store must not keep this member from leading.
+        return absent && !unreadable.contains(id.settingsKey())
+                ? commit(begun, stored(id, fresh))
+                : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public void leave() {
         held = null;
-    }
-
-    private static Op.Range all(String prefix) {
-        return Op.Range.of(KeyRange.prefix(Bytes.utf8(prefix))).asSerializable();
-    }
-
-    private static OpResult.Range range(OpResult.Txn found, int index) {
-        return (OpResult.Range) found.responses().get(index);
-    }
-
-    /** One record that cannot be read must not keep the member from leading. */
-    private static void each(
-            OpResult.Txn found, int index, String prefix, BiConsumer<GroupId, Bytes> reader) {
-        for (KeyValue pair : range(found, index).pairs()) {
-            String key = pair.key().toUtf8();
-            try {
-                reader.accept(GroupId.ofKey(prefix, key), pair.value());
-            } catch (IllegalArgumentException | Refusal e) {
-                LOG.warn("resource group key={} is left out, it cannot be read: {}", key, e);
-            }
-        }
-    }
-
-    private void loadLimit(Held begun, KeyValue pair) {
-        String key = pair.key().toUtf8();
-        try {
-            long keyspace = Long.parseLong(key.substring(GroupId.SERVICE_LIMITS.length()));
-            double rate = Double.parseDouble(pair.value().toUtf8());
-            begun.limits().put(keyspace, new ServiceLimit(rate, nowMillis()));
-        } catch (NumberFormatException e) {
-            LOG.warn("service limit key={} is left out, it cannot be read: {}", key, e);
-        }
-    }
-
-    private static void load(Held begun, GroupId id, Bytes record) {
-        try {
-            ResourceGroup message = ResourceGroup.parseFrom(record.asByteBuffer());
-            begun.groups().put(id, Group.of(id, message));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException(e);
-        }
-    }
-
-    private static void restore(Held begun, GroupId id, Bytes record) {
-        Group group = begun.groups().get(id);
-        if (group != null) {
-            group.restore(SavedState.decode(record));
-        }
     }
 
     /**
@@ -193,28 +137,9 @@ public final class ResourceGroups implements Duty {
      */
     public static void rehearse() {
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
-        Held begun = new Held(List.of());
         Group group = Group.of(id, Group.defaultSettings());
-        load(begun, id, Bytes.wrap(group.message(true).toByteArray()));
-        restore(begun, id, group.state().encode());
-    }
-
-    /** Writes what every cluster has, if this one does not have it yet. */
-    private CompletableFuture<Void> found(Held begun, KeyValue controller) {
-        List<Op> writes = new ArrayList<>();
-        if (controller == null) {
-            writes.add(
-                    Op.Put.of(
-                            ControllerSettings.KEY,
-                            JsonTree.encode(ControllerSettings.standard())));
-        }
-        GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
-        if (!begun.groups().containsKey(id)) {
-            Group group = Group.of(id, Group.defaultSettings());
-            begun.groups().put(id, group);
-            writes.addAll(stored(id, group));
-        }
-        return write(begun, writes);
+        Group.parse(id, Bytes.wrap(group.message(true).toByteArray()))
+                .restore(SavedState.decode(group.state().encode()));
     }
 
     private static List<Op> stored(GroupId id, Group group) {
@@ -223,18 +148,34 @@ public final class ResourceGroups implements Duty {
                 Op.Put.of(id.statesKey(), group.state().encode()));
     }
 
+    /** Writes within the quota. Must run as a task of {@link #changes}. */
     private CompletableFuture<Void> write(Held mine, List<Op> writes) {
-        if (writes.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+        try {
+            kv.requireSpace(Op.Txn.when(List.of(), writes));
+        } catch (KvException full) {
+            return CompletableFuture.failedFuture(storeFailure(full));
         }
+        return commit(mine, writes);
+    }
+
+    private CompletableFuture<Void> commit(Held mine, List<Op> writes) {
         return kv.txn(Op.Txn.when(mine.guard(), writes))
-                .thenAccept(
-                        result -> {
+                .handle(
+                        (result, failure) -> {
+                            if (failure != null) {
+                                throw storeFailure(KvException.unwrapped(failure));
+                            }
                             if (!result.succeeded()) {
                                 throw new PlacementException(
                                         PlacementError.NOT_LEADER_ANYMORE, "another member leads");
                             }
+                            writes.forEach(unreadable::written);
+                            return null;
                         });
+    }
+
+    private static PlacementException storeFailure(Throwable cause) {
+        return new PlacementException(PlacementError.STORE, cause.getMessage(), cause);
     }
 
     private Held held() {
@@ -248,10 +189,10 @@ public final class ResourceGroups implements Duty {
     /** The groups of a keyspace by name. */
     public List<ResourceGroup> list(long keyspace, boolean statistics) {
         Held now = held();
-        defaultGroup(now, keyspace);
-        return ofKeyspace(now, keyspace).values().stream()
-                .map(group -> group.message(statistics))
-                .toList();
+        Group fallback = defaultGroup(now, keyspace);
+        Map<GroupId, Group> groups = new TreeMap<>(ofKeyspace(now, keyspace));
+        groups.putIfAbsent(new GroupId(keyspace, GroupId.DEFAULT), fallback);
+        return groups.values().stream().map(group -> group.message(statistics)).toList();
     }
 
     /**
@@ -272,6 +213,9 @@ public final class ResourceGroups implements Duty {
         if (group != null) {
             return group;
         }
+        if (unreadable.contains(id.settingsKey())) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_UNREADABLE, id.name());
+        }
         requireKeyspace(now, id);
         throw new Refusal(DataErrors.RESOURCE_GROUP_NOT_FOUND, id.name());
     }
@@ -284,6 +228,10 @@ public final class ResourceGroups implements Duty {
         }
     }
 
+    /**
+     * Returns a keyspace's default group, creating it on first use. One that cannot be stored
+     * serves this request only, so that reads cannot fill the heap past the quota.
+     */
     private Group defaultGroup(Held now, long keyspace) {
         GroupId id = new GroupId(keyspace, GroupId.DEFAULT);
         Group known = now.groups().get(id);
@@ -295,25 +243,32 @@ public final class ResourceGroups implements Duty {
         if (raced != null) {
             return raced;
         }
-        logged(write(now, stored(id, fresh)));
+        if (!unreadable.contains(id.settingsKey())) {
+            changes.submit(
+                            () ->
+                                    now.groups().get(id) == fresh
+                                            ? write(now, stored(id, fresh))
+                                            : CompletableFuture.<Void>completedFuture(null))
+                    .exceptionally(
+                            failure -> {
+                                LOG.debug(
+                                        "default group of keyspace {} not stored: {}",
+                                        keyspace,
+                                        failure.toString());
+                                now.groups().remove(id, fresh);
+                                return null;
+                            });
+        }
         return fresh;
-    }
-
-    private static void logged(CompletableFuture<Void> write) {
-        var unused =
-                write.exceptionally(
-                        failure -> {
-                            LOG.warn("resource groups were not saved: {}", failure.toString());
-                            return null;
-                        });
     }
 
     /** Adds a group; one with the same id is replaced. */
     public CompletableFuture<Void> add(GroupId id, ResourceGroup message) {
         Held now = held();
-        defaultGroup(now, id.keyspace());
         Group group = Group.of(id, message);
-        return write(now, stored(id, group)).thenRun(() -> now.groups().put(id, group));
+        defaultGroup(now, id.keyspace());
+        return changes.submit(
+                () -> write(now, stored(id, group)).thenRun(() -> now.groups().put(id, group)));
     }
 
     /** Changes the settings of a group; its mode stays as it is. */
@@ -322,27 +277,43 @@ public final class ResourceGroups implements Duty {
         if (id.name().isEmpty()) {
             throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
-        Group group = existing(now, id);
-        ResourceGroup next = group.changed(id, change);
-        Bytes record = Bytes.wrap(group.record(next).toByteArray());
-        return write(now, List.of(Op.Put.of(id.settingsKey(), record)))
-                .thenRun(() -> group.change(next, change));
+        // Rejects a bad request before it is queued; the group may change until its turn.
+        existing(now, id).changed(id, change);
+        return changes.submit(
+                () -> {
+                    Group group = existing(now, id);
+                    ResourceGroup next = group.changed(id, change);
+                    Bytes record = Bytes.wrap(group.record(next).toByteArray());
+                    return write(now, List.of(Op.Put.of(id.settingsKey(), record)))
+                            .thenRun(() -> group.change(next, change));
+                });
     }
 
+    /** Deletes a group, also one whose stored settings cannot be parsed. */
     public CompletableFuture<Void> delete(GroupId id) {
         Held now = held();
-        requireKeyspace(now, id);
-        if (id.isDefault()) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_RESERVED);
+        if (!unreadable.contains(id.settingsKey())) {
+            requireKeyspace(now, id);
+            if (id.isDefault()) {
+                throw new Refusal(DataErrors.RESOURCE_GROUP_RESERVED);
+            }
+            existing(now, id);
         }
-        existing(now, id);
-        return write(now, List.of(Op.Delete.of(id.settingsKey()), Op.Delete.of(id.statesKey())))
-                .thenRun(() -> now.groups().remove(id));
+        List<Op> deletes = List.of(Op.Delete.of(id.settingsKey()), Op.Delete.of(id.statesKey()));
+        return changes.submit(() -> write(now, deletes).thenRun(() -> now.groups().remove(id)));
     }
 
     /** What the groups of a keyspace may get together; no limit unless one was set. */
     ServiceLimit serviceLimit(long keyspace) {
-        return held().limits().computeIfAbsent(keyspace, id -> new ServiceLimit(0, nowMillis()));
+        return held().limits().getOrDefault(keyspace, NO_LIMIT);
+    }
+
+    private ServiceLimit ownLimit(Held now, long keyspace) {
+        return now.limits().computeIfAbsent(keyspace, id -> new ServiceLimit(0, nowMillis()));
+    }
+
+    ClientBudget clientBudget() {
+        return clientBudget;
     }
 
     /** How that limit stands; empty: the keyspace has no groups. */
@@ -350,7 +321,7 @@ public final class ResourceGroups implements Duty {
         GroupId first = held().groups().ceilingKey(new GroupId(keyspace, ""));
         return first == null || first.keyspace() != keyspace
                 ? Optional.empty()
-                : Optional.of(serviceLimit(keyspace).state());
+                : Optional.of(ownLimit(held(), keyspace).state());
     }
 
     /**
@@ -358,11 +329,13 @@ public final class ResourceGroups implements Duty {
      */
     public CompletableFuture<Void> limitService(long keyspace, double rate) {
         Held now = held();
+        TokenAmounts.check("service_limit", rate, 0);
         defaultGroup(now, keyspace);
-        ServiceLimit limit = serviceLimit(keyspace);
-        Bytes key = Bytes.utf8(GroupId.SERVICE_LIMITS + keyspace);
-        return write(now, List.of(Op.Put.of(key, JsonTree.encode(rate))))
-                .thenRun(() -> limit.rate(rate, nowMillis()));
+        List<Op> put = List.of(Op.Put.of(GroupId.serviceLimitKey(keyspace), JsonTree.encode(rate)));
+        return changes.submit(
+                () ->
+                        write(now, put)
+                                .thenRun(() -> ownLimit(now, keyspace).rate(rate, nowMillis())));
     }
 
     /** Divides each limit among the groups anew, by what they use; to be called every second. */
@@ -400,22 +373,42 @@ public final class ResourceGroups implements Duty {
         return wallMillis.getAsLong();
     }
 
-    /** Saves tokens and statistics of groups that were used; to be called every minute. */
+    /**
+     * Saves the state of groups that were used, and forgets silent clients. Called every minute.
+     */
     public void save() {
         Held now = held;
         if (now == null) {
             return;
         }
-        List<Op> writes = new ArrayList<>();
-        now.groups()
-                .forEach(
-                        (id, group) -> {
-                            if (group.takeUsed()) {
-                                writes.add(Op.Put.of(id.statesKey(), group.state().encode()));
-                            }
-                        });
-        for (int from = 0; from < writes.size(); from += WRITES_MAX) {
-            logged(write(now, writes.subList(from, Math.min(from + WRITES_MAX, writes.size()))));
+        long clients = 0;
+        List<GroupId> used = new ArrayList<>();
+        for (Map.Entry<GroupId, Group> group : now.groups().entrySet()) {
+            clients += group.getValue().expireClients(nowMillis());
+            if (group.getValue().takeUsed()) {
+                used.add(group.getKey());
+            }
         }
+        clientBudget.recount(clients);
+        for (int from = 0; from < used.size(); from += WRITES_MAX) {
+            List<GroupId> batch = used.subList(from, Math.min(from + WRITES_MAX, used.size()));
+            changes.submit(() -> write(now, states(now, batch)))
+                    .exceptionally(
+                            failure -> {
+                                LOG.warn("resource groups were not saved: {}", failure.toString());
+                                return null;
+                            });
+        }
+    }
+
+    private static List<Op> states(Held now, List<GroupId> ids) {
+        List<Op> puts = new ArrayList<>();
+        for (GroupId id : ids) {
+            Group group = now.groups().get(id);
+            if (group != null) {
+                puts.add(Op.Put.of(id.statesKey(), group.state().encode()));
+            }
+        }
+        return puts;
     }
 }

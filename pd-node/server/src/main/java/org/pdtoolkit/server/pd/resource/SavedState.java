@@ -58,7 +58,7 @@ record SavedState(GroupTokens.Saved tokens, Consumption consumption) {
                     field,
                     field.getJavaType() == FieldDescriptor.JavaType.DOUBLE
                             ? (Object) value.doubleValue()
-                            : (Object) value.longValue());
+                            : (Object) (value instanceof Long count ? count : 0L));
         }
         return consumption.build();
     }
@@ -66,7 +66,7 @@ record SavedState(GroupTokens.Saved tokens, Consumption consumption) {
     private static long millis(String time) {
         try {
             return OffsetDateTime.parse(time).toInstant().toEpochMilli();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("not a time: " + time, e);
         }
     }

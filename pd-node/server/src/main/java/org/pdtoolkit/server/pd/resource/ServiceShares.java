@@ -101,11 +101,13 @@ final class ServiceShares {
         double rates = equals.values().stream().mapToDouble(wish -> wish.limit().fillRate()).sum();
         for (Map.Entry<GroupId, Wish> each : modestFirst) {
             Wish wish = each.getValue();
-            double part = left * wish.limit().fillRate() / rates;
+            // Not a division by zero when only groups without a rate are left.
+            double own = wish.limit().fillRate();
+            double part = own < rates ? left * own / rates : left;
             double rate = Math.min(wish.basic(), part);
             shares.put(each.getKey(), new Share(rate, (long) rate));
             left -= rate;
-            rates -= wish.limit().fillRate();
+            rates -= own;
         }
     }
 

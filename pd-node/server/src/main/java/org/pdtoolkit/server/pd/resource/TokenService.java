@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.resource;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.resource_manager.GrantedRUTokenBucket;
@@ -18,6 +20,12 @@ import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
  * <p>Thread: any; never blocks.
  */
 public final class TokenService {
+    /** Clients send 5 s. A client may borrow the tokens of its whole period. */
+    private static final long PERIOD_MILLIS_MAX = 60_000;
+
+    /** Clients send one; each costs time in proportion to the clients of the group. */
+    private static final int GROUP_REQUESTS_MAX = 64;
+
     private final ResourceGroups groups;
 
     public TokenService(ResourceGroups groups) {
@@ -25,17 +33,16 @@ public final class TokenService {
     }
 
     /**
-     * Answers for every group that exists, in the order of the request.
+     * Responds for every group that exists, in the order of the request. An amount that is NaN,
+     * infinite or negative counts as 0: an error would end the stream for all the client's groups.
      *
      * @throws Refusal a part of it contradicts itself
      */
     public TokenBucketsResponse answer(TokenBucketsRequest request) {
+        checkRepetitions(request);
         TokenBucketsResponse.Builder response = TokenBucketsResponse.newBuilder();
         for (TokenBucketRequest item : request.getRequestsList()) {
-            GroupId id =
-                    new GroupId(
-                            GroupId.keyspaceOf(item.hasKeyspaceId(), item.getKeyspaceId()),
-                            item.getResourceGroupName());
+            GroupId id = id(item);
             Group group = groups.find(id);
             if (group == null) {
                 continue;
@@ -51,21 +58,46 @@ public final class TokenService {
         return response.build();
     }
 
+    private static GroupId id(TokenBucketRequest item) {
+        return new GroupId(
+                GroupId.keyspaceOf(item.hasKeyspaceId(), item.getKeyspaceId()),
+                item.getResourceGroupName());
+    }
+
+    private static void checkRepetitions(TokenBucketsRequest request) {
+        Map<GroupId, Integer> counts = new HashMap<>();
+        for (TokenBucketRequest item : request.getRequestsList()) {
+            int count = counts.merge(id(item), item.getRuItems().getRequestRUCount(), Integer::sum);
+            if (count > GROUP_REQUESTS_MAX) {
+                throw new Refusal(
+                        DataErrors.TOKEN_AMOUNT_INVALID,
+                        "number of requests for one group",
+                        count,
+                        0,
+                        GROUP_REQUESTS_MAX);
+            }
+        }
+    }
+
     private TokenBucketResponse granted(
             GroupId id, Group group, TokenBucketRequest item, TokenBucketsRequest request) {
         TokenBucketResponse.Builder response =
                 TokenBucketResponse.newBuilder()
                         .setResourceGroupName(id.name())
                         .setKeyspaceId(Group.of(id));
+        long period = request.getTargetRequestPeriodMs();
         for (RequestUnitItem wanted : item.getRuItems().getRequestRUList()) {
             Grant grant =
                     wanted.getType() != RequestUnitType.RU
                             ? null
                             : group.request(
                                     request.getClientUniqueId(),
-                                    wanted.getValue(),
-                                    request.getTargetRequestPeriodMs(),
+                                    TokenAmounts.quantity(wanted.getValue()),
+                                    period < 0 || period > PERIOD_MILLIS_MAX
+                                            ? PERIOD_MILLIS_MAX
+                                            : period,
                                     groups.serviceLimit(id.keyspace()),
+                                    groups.clientBudget(),
                                     groups.nowMillis());
             if (grant != null) {
                 response.addGrantedRUTokens(message(grant));

@@ -3,22 +3,30 @@ package org.pdtoolkit.server.pd.gc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.gc.Barrier;
 import org.pdtoolkit.placement.gc.GcRules;
+import org.pdtoolkit.placement.gc.GcState;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.server.support.MemoryKv;
+import org.pdtoolkit.server.work.UnreadableKeys;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -57,8 +65,8 @@ class SafePointsTest {
     void everythingStandsWhereOthersLookForIt() {
         safePoints.advanceTxnSafePoint(SHARED, 255).join();
         safePoints.advanceGcSafePoint(SHARED, 254).join();
-        safePoints.setBarrier(SHARED, "cdc", 300, 60).join();
-        safePoints.setGlobalBarrier("br", 400, Barrier.NEVER).join();
+        safePoints.setBarrier(SHARED, Bytes.utf8("cdc"), 300, 60).join();
+        safePoints.setGlobalBarrier(Bytes.utf8("br"), 400, Barrier.NEVER).join();
         assertEquals("255", kv.get("/tidb/store/gcworker/saved_safe_point"));
         assertEquals("fe", kv.get("/pd/7/gc/safe_point"));
         assertEquals(
@@ -74,7 +82,7 @@ class SafePointsTest {
     void aKeyspaceMayManageItsOwn() {
         safePoints.advanceTxnSafePoint(5, 20).join();
         safePoints.advanceGcSafePoint(5, 10).join();
-        safePoints.setBarrier(5, "cdc", -2, 60).join();
+        safePoints.setBarrier(5, Bytes.utf8("cdc"), -2, 60).join();
         assertEquals("20", kv.get("/keyspaces/tidb/5/tidb/store/gcworker/saved_safe_point"));
         assertEquals(
                 "{\"keyspace_id\":5,\"safe_point\":10}",
@@ -86,12 +94,12 @@ class SafePointsTest {
         assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
         SafePoints.Scoped state = safePoints.state(5, true).join();
         assertEquals(10, state.state().gcSafePoint());
-        assertEquals(-2, state.state().barriers().get("cdc").ts());
+        assertEquals(-2, state.state().barriers().get(Bytes.utf8("cdc")).ts());
     }
 
     @Test
     void otherKeyspacesShareTheClustersState() {
-        safePoints.setBarrier(0, "cdc", 300, 60).join();
+        safePoints.setBarrier(0, Bytes.utf8("cdc"), 300, 60).join();
         assertEquals(SHARED, safePoints.state(0, true).join().keyspaceId());
         assertEquals(1, safePoints.state(SHARED, true).join().state().barriers().size());
         assertEquals(
@@ -121,8 +129,8 @@ class SafePointsTest {
                 "[PD:gc:ErrGlobalGCBarrierTSBehindTxnSafePoint]trying to set a global GC barrier on"
                         + " ts 19 which is already behind the txn safe point 20 of keyspace"
                         + " { name: \"shop\", id: 5 }",
-                refusal(() -> safePoints.setGlobalBarrier("br", 19, 60)));
-        safePoints.setGlobalBarrier("br", 25, 60).join();
+                refusal(() -> safePoints.setGlobalBarrier(Bytes.utf8("br"), 19, 60)));
+        safePoints.setGlobalBarrier(Bytes.utf8("br"), 25, 60).join();
         assertEquals(25, safePoints.advanceTxnSafePoint(5, 40).join().reached());
     }
 
@@ -137,7 +145,7 @@ class SafePointsTest {
 
     @Test
     void whoBlocksIsToldInThePresentWords() {
-        safePoints.setBarrier(SHARED, "c\u00e9", 50, 60).join();
+        safePoints.setBarrier(SHARED, Bytes.utf8("c\u00e9"), 50, 60).join();
         assertEquals(
                 "GCBarrier { BarrierID: \"c\\u00e9\", BarrierTS: 50, ExpirationTime:"
                         + " \"1970-01-01 00:17:40 +0000 UTC\" }",
@@ -148,7 +156,7 @@ class SafePointsTest {
     void manyAtOnceAreDecidedOneAfterTheOther() {
         List<CompletableFuture<Barrier>> barriers = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            barriers.add(safePoints.setBarrier(SHARED, "b" + i, 100 + i, 60));
+            barriers.add(safePoints.setBarrier(SHARED, Bytes.utf8("b" + i), 100 + i, 60));
         }
         barriers.forEach(CompletableFuture::join);
         assertEquals("50", kv.get("/pd/7/gc/gc_state_revision"));
@@ -181,19 +189,126 @@ class SafePointsTest {
         assertEquals("native_br 110", updated(services, "gc_worker", 120, Barrier.NEVER));
         assertEquals(
                 "TTL of gc_worker's service safe point must be infinity",
-                refusal(() -> services.update(SHARED, "gc_worker", 130, 60)));
+                refusal(() -> services.update(SHARED, Bytes.utf8("gc_worker"), 130, 60)));
     }
 
     @Test
     void aBarrierThatWouldNotLastIsRefusedWhateverItsKeyspace() {
         Refusal refused =
-                assertThrows(Refusal.class, () -> safePoints.setBarrier(99, "", 2, -1).join());
+                assertThrows(
+                        Refusal.class,
+                        () -> safePoints.setBarrier(99, Bytes.utf8(""), 2, -1).join());
         assertEquals(
                 "[PD:common:ErrInvalidArgument]invalid argument for ttl: 0s", refused.getMessage());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, 5})
+    void idsThatDifferOnlyInInvalidUtf8AreDifferentServices(long keyspace) {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        Bytes first = Bytes.wrap(new byte[] {'b', (byte) 0xff});
+        services.update(keyspace, first, 6_000, 60).join();
+        services.update(keyspace, Bytes.wrap(new byte[] {'b', (byte) 0xfe}), 9_000, 60).join();
+        assertEquals(
+                new ServiceSafePoints.Smallest(first, 6_000),
+                services.update(keyspace, GcRules.COLLECTOR, 8_000, Barrier.NEVER).join());
+        services.update(keyspace, first, 0, 0).join();
+        assertEquals(9_000, safePoints.advanceTxnSafePoint(keyspace, 10_000).join().reached());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, 5})
+    void anyNumberOfExpiredBarriersIsRemovedByOneAdvance(long keyspace) {
+        SafePoints earlier = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 0);
+        for (int i = 0; i < 5_000; i++) {
+            earlier.setBarrier(keyspace, Bytes.utf8("b" + i), 10, 1).join();
+        }
+        for (int i = 0; i < 200; i++) {
+            earlier.setGlobalBarrier(Bytes.utf8("g" + i), 10, 1).join();
+        }
+        safePoints.setBarrier(keyspace, Bytes.utf8("z"), 50, 60).join();
+        assertEquals(50, safePoints.advanceTxnSafePoint(keyspace, 90).join().reached());
+        GcState state = safePoints.state(keyspace, true).join().state();
+        assertEquals(Set.of(Bytes.utf8("z")), state.barriers().keySet());
+        assertEquals(Map.of(), state.globalBarriers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "junk",
+                "[]",
+                "{\"expired_at\":1}",
+                "{\"safe_point\":-5,\"barrier_ts\":-5}",
+                "{\"safe_point\":95,\"expired_at\":1.5,\"barrier_ts\":95,\"expiration_time\":1.5}"
+            })
+    void anUnreadableBarrierBlocksUntilItIsDeleted(String value) {
+        UnreadableKeys unreadable = new UnreadableKeys();
+        SafePoints gc =
+                new SafePoints(
+                        kv,
+                        new KeyspaceDirectory(() -> keyspaces),
+                        () -> 1_000_000,
+                        Runnable::run,
+                        unreadable);
+        Bytes id = Bytes.utf8("bad");
+        gc.advanceTxnSafePoint(SHARED, 10).join();
+        kv.with("/pd/7/gc/safe_point/service/bad", value)
+                .with("/pd/7/gc/global_gc_barriers/bad", value)
+                .with("/pd/7/gc/gc_state_revision", value);
+        gc.setBarrier(SHARED, Bytes.utf8("good"), 80, 60).join();
+        assertEquals(10, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+        assertEquals(2, unreadable.reasons().size());
+        gc.removeService(id).join();
+        assertEquals(10, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+        gc.deleteGlobalBarrier(id).join();
+        assertEquals(Map.of(), unreadable.reasons());
+        assertEquals(80, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+    }
+
+    @Test
+    void anExpiryTooLargeForMillisecondsIsInTheFuture() {
+        kv.with(
+                "/pd/7/gc/safe_point/service/far",
+                "{\"expired_at\":9223372036854775806,\"safe_point\":7}");
+        GcRules.TxnAdvance advance = safePoints.advanceTxnSafePoint(SHARED, 90).join();
+        assertEquals(7, advance.reached());
+        assertEquals(
+                "GCBarrier { BarrierID: \"far\", BarrierTS: 7, ExpirationTime: \"<nil>\" }",
+                BlockerText.of(advance));
+    }
+
+    @Test
+    void anIdleSessionDoesNotHideABusyOne() {
+        kv.with("/tidb/server/minstartts/idle", "0").with("/tidb/server/minstartts/busy", "70");
+        assertEquals(70, safePoints.advanceTxnSafePoint(SHARED, 90).join().reached());
+    }
+
+    @Test
+    void changesBeyondTheQueueAreRefusedAndTheRestComplete() {
+        Deque<Runnable> reads = new ArrayDeque<>();
+        SafePoints gc =
+                new SafePoints(
+                        kv,
+                        new KeyspaceDirectory(() -> keyspaces),
+                        () -> 0,
+                        reads::add,
+                        new UnreadableKeys());
+        List<CompletableFuture<?>> changes = new ArrayList<>();
+        for (int i = 0; i < GcStore.WAITING_MAX + 2; i++) {
+            changes.add(gc.advanceTxnSafePoint(SHARED, i));
+        }
+        assertTrue(changes.remove(changes.size() - 1).isCompletedExceptionally());
+        while (!reads.isEmpty()) {
+            reads.poll().run();
+        }
+        changes.forEach(CompletableFuture::join);
+        assertEquals("4096", kv.get("/tidb/store/gcworker/saved_safe_point"));
+    }
+
     private static String updated(ServiceSafePoints services, String id, long ts, long ttl) {
-        ServiceSafePoints.Smallest smallest = services.update(SHARED, id, ts, ttl).join();
+        ServiceSafePoints.Smallest smallest =
+                services.update(SHARED, Bytes.utf8(id), ts, ttl).join();
         return smallest.service() + " " + smallest.ts();
     }
 }

@@ -78,6 +78,24 @@ class DataPagesTest {
         return router.answer(call, call.rawPath()).toCompletableFuture().join();
     }
 
+    @Test
+    void servicesAreDeletedByTheirBytesOrByTheListedName() {
+        for (byte last : new byte[] {(byte) 0xff, (byte) 0xfe, '/'}) {
+            safePoints
+                    .setBarrier(GcScope.NO_KEYSPACE, Bytes.wrap(new byte[] {'b', last}), 9, 60)
+                    .join();
+        }
+        String services = "/pd/api/v1/gc/safepoint";
+        assertTrue(answer("GET", services, "").contains("\"b\\\\xfe\""));
+        int left = 3;
+        for (String name : List.of("b%FF", "b%5Cxfe", "b%2F")) {
+            assertEquals(200, reply("DELETE", services + "/" + name, "").status());
+            assertEquals(
+                    --left,
+                    safePoints.state(GcScope.NO_KEYSPACE, true).join().state().barriers().size());
+        }
+    }
+
     private String answer(String method, String target, String body) {
         HttpReply reply = reply(method, target, body);
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8);
@@ -227,7 +245,7 @@ class DataPagesTest {
     void servicesThatHoldCollectionBackAreListed() {
         safePoints.advanceTxnSafePoint(GcScope.NO_KEYSPACE, 200).join();
         safePoints.advanceGcSafePoint(GcScope.NO_KEYSPACE, 100).join();
-        safePoints.setBarrier(GcScope.NO_KEYSPACE, "br", 300, Barrier.NEVER).join();
+        safePoints.setBarrier(GcScope.NO_KEYSPACE, Bytes.utf8("br"), 300, Barrier.NEVER).join();
         String collector =
                 "{\"service_id\":\"gc_worker\",\"expired_at\":9223372036854775807,"
                         + "\"safe_point\":200}";

@@ -74,6 +74,60 @@ class KeyspacesTest {
     }
 
     @Test
+    void theGcModeCannotChangeInEitherDirection() {
+        keyspaces
+                .create(OptionalLong.empty(), "own", Map.of("gc_management_type", "keyspace_level"))
+                .join();
+        create("shared");
+        String expected =
+                "[PD:keyspace:ErrUnsupportedOperationInKeyspace]gc_management_type cannot change"
+                        + " from or to keyspace_level after the keyspace is created";
+        assertEquals(expected, refusal(() -> setGcMode("own", Optional.empty())));
+        assertEquals(expected, refusal(() -> setGcMode("own", Optional.of("unified"))));
+        assertEquals(expected, refusal(() -> setGcMode("shared", Optional.of("keyspace_level"))));
+        setGcMode("shared", Optional.of("unified")).join();
+    }
+
+    private CompletableFuture<KeyspaceMeta> setGcMode(String name, Optional<String> mode) {
+        return keyspaces.configure(name, Map.of("gc_management_type", mode), Map.of());
+    }
+
+    @Test
+    void anIdChosenByAClientDoesNotBlockAllocation() {
+        keyspaces.create(OptionalLong.of(1), "chosen", Map.of()).join();
+        assertEquals(2, create("next").getId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keyspaces/meta/00000001", "keyspaces/id/shop"})
+    void anUnreadableRecordIsReportedAndRepairedByCreatingItAgain(String path) {
+        create("shop");
+        cluster.with(path, Bytes.utf8("junk")).with("keyspaces/alloc_id", Bytes.utf8("junk"));
+        assertTrue(cluster.scheduling.cluster().failures().isInvalid(path));
+        assertEquals(2, create("other").getId());
+        assertEquals("other", directory.from(2, 1).get(0).getName());
+        assertEquals(3, directory.all().size() + directory.unreadableIds().size());
+        assertTrue(
+                refusal(() -> keyspaces.create(OptionalLong.empty(), "shop", Map.of()))
+                        .contains(path));
+        keyspaces.create(OptionalLong.of(1), "shop", Map.of()).join();
+        assertEquals(1, directory.named("shop").orElseThrow().getId());
+    }
+
+    @Test
+    void preAllocatedKeyspacesAreCreatedOnce() {
+        create("b");
+        settings("{\"pre-alloc\":[\"a\",\"b\",\"DEFAULT\",\"a\",\"no name\",\"c\"]}");
+        KeyspaceRecords reader = new KeyspaceRecords(() -> NOW);
+        reader.missing(cluster.records()).forEach(cluster::with);
+        assertEquals(
+                List.of("DEFAULT", "b", "a", "c"),
+                directory.all().stream().map(KeyspaceMeta::getName).toList());
+        assertEquals(KeyspaceState.ENABLED, directory.get(3).orElseThrow().getState());
+        assertEquals(Map.of(), reader.missing(cluster.records()));
+    }
+
+    @Test
     void aClusterBeginsWithOne() {
         KeyspaceMeta keyspace = directory.get(0).orElseThrow();
         assertEquals("DEFAULT", keyspace.getName());

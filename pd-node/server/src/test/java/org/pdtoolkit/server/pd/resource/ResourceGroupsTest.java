@@ -10,19 +10,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.support.MemoryKv;
+import org.pdtoolkit.server.work.UnreadableKeys;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
+import org.pdtoolkit.wire.resource_manager.TokenBucketRequest;
 import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
 import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 
@@ -93,7 +99,6 @@ class ResourceGroupsTest {
                         .toList());
         assertNotNull(kv.get("resource_group/settings/default"));
         assertNotNull(kv.get("resource_group/states/default"));
-        assertTrue(kv.get("resource_group/controller").contains("\"read-base-cost\":0.125,"));
         assertEquals(1e9, granted(ask("default", 1e9)));
     }
 
@@ -111,6 +116,141 @@ class ResourceGroupsTest {
         assertEquals(1.5, found.getRUStats().getRRU());
         assertEquals(3, found.getRUStats().getReadCrossAzTrafficBytes());
         assertFalse(groups.get(SHOP, false).hasRUStats());
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -1e9})
+    void invalidAmountsInATokenRequestCountAsZero(double amount) {
+        groups.add(SHOP, shop(1_000)).join();
+        groups.limitService(GroupId.NO_KEYSPACE, 1_000).join();
+        for (String name : List.of("shop", "default")) {
+            assertEquals(
+                    0, granted(new TokenService(groups).answer(request(name, 1, amount, 5_000))));
+        }
+        assertEquals(0, groups.serviceLimitOf(GroupId.NO_KEYSPACE).orElseThrow().available());
+        assertEquals(0, groups.get(SHOP, true).getRUStats().getRRU());
+        now += 2_000;
+        assertEquals(10, granted(ask("shop", 10)));
+    }
+
+    private static TokenBucketsRequest request(
+            String group, long client, double amount, long period) {
+        TokenBucketsRequest.Builder request =
+                TokenBucketsRequest.newBuilder()
+                        .setClientUniqueId(client)
+                        .setTargetRequestPeriodMs(period);
+        TokenBucketRequest.Builder item = request.addRequestsBuilder().setResourceGroupName(group);
+        item.getConsumptionSinceLastRequestBuilder()
+                .setRRU(amount)
+                .setReadCrossAzTrafficBytes((long) amount);
+        item.getRuItemsBuilder().addRequestRUBuilder().setValue(amount);
+        return request.build();
+    }
+
+    @Test
+    void extremeNumbersInAnyOrderLeaveEveryValueFinite() {
+        double[] amounts = {0, 10, 1e6, -5, 1e-320, 1e19, Double.MAX_VALUE, Double.NaN};
+        long[] counts = {0, 0, 1, 1_000, -1, -2, -3, Long.MAX_VALUE, Long.MIN_VALUE};
+        Random random = new Random(25);
+        for (int step = 0; step < 20_000; step++) {
+            String name = "g" + random.nextInt(3);
+            double amount = amounts[random.nextInt(amounts.length)];
+            long count = counts[random.nextInt(counts.length)];
+            now += random.nextInt(2_000);
+            if (random.nextInt(20) == 0) {
+                ResourceGroup.Builder group = shop(0).toBuilder().setName(name);
+                group.getRUSettingsBuilder()
+                        .getRUBuilder()
+                        .getSettingsBuilder()
+                        .setFillRate(count)
+                        .setBurstLimit(counts[random.nextInt(counts.length)]);
+                groups.add(new GroupId(GroupId.NO_KEYSPACE, name), group.build()).join();
+                groups.limitService(GroupId.NO_KEYSPACE, TokenAmounts.quantity(amount)).join();
+                groups.save();
+            }
+            groups.shareLimits();
+            TokenBucketsResponse response =
+                    new TokenService(groups)
+                            .answer(request(name, random.nextInt(3), amount, count));
+            double tokens = response.getResponsesCount() == 0 ? 0 : granted(response);
+            assertTrue(tokens >= 0 && tokens <= TokenAmounts.MAX, "step " + step + ": " + tokens);
+            groups.list(GroupId.NO_KEYSPACE, true).forEach(TokenAmounts::check);
+        }
+    }
+
+    @Test
+    void aLongPeriodDoesNotBorrowTheGroupsFuture() {
+        groups.add(SHOP, shop(1_000)).join();
+        new TokenService(groups).answer(request("shop", 1, 1e18, Long.MAX_VALUE));
+        assertEquals(-60_000, groups.get(SHOP, false).getRUSettings().getRU().getTokens());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "r_u_settings { r_u { tokens: nan settings { fill_rate: 1 } } }",
+                "r_u_settings { r_u { tokens: -inf } }",
+                "r_u_settings { r_u { settings { max_tokens: inf } } }",
+                "r_u_settings { } RUStats { r_r_u: -1 }",
+                "r_u_settings { } RUStats { write_bytes: nan }"
+            })
+    void invalidNumbersInSettingsAreRefusedButStoredOnesLoad(String fields) {
+        groups.add(SHOP, shop(1_000)).join();
+        ResourceGroup bad = group("name: 'shop' mode: RUMode " + fields);
+        assertThrows(Refusal.class, () -> groups.add(SHOP, bad));
+        assertThrows(Refusal.class, () -> groups.modify(SHOP, bad));
+        assertThrows(Refusal.class, () -> groups.limitService(7, Double.POSITIVE_INFINITY));
+        assertNull(kv.get("resource_group/keyspace/settings/7/default"));
+        kv.put(Op.Put.of(SHOP.settingsKey(), Bytes.wrap(bad.toByteArray()))).join();
+        kv.delete(Op.Delete.of(SHOP.statesKey())).join();
+        lead("a");
+        TokenAmounts.check(groups.get(SHOP, true));
+    }
+
+    @Test
+    void clientsOfAGroupAndOfAllGroupsAreBounded() {
+        Group group = Group.of(SHOP, shop(1_000));
+        Group other = Group.of(SHOP, shop(1_000));
+        ClientBudget budget = new ClientBudget(ClientBudget.GROUP_CLIENTS_MAX + 10);
+        for (Group asked : List.of(group, other)) {
+            for (int client = 0; client < ClientBudget.GROUP_CLIENTS_MAX + 50; client++) {
+                assertNotNull(
+                        asked.request(client, 1, 5_000, new ServiceLimit(0, 0), budget, ++now));
+            }
+        }
+        assertEquals(ClientBudget.GROUP_CLIENTS_MAX, group.expireClients(now));
+        assertEquals(10, other.expireClients(now));
+        assertEquals(0, group.expireClients(now + 600_000));
+    }
+
+    @Test
+    void unreadableRecordsAreReportedAndCanBeReplacedOrDeleted() {
+        groups.add(SHOP, shop(1_000)).join();
+        kv.with("resource_group/settings/default", "junk")
+                .with("resource_group/keyspace/settings/9/bad", "junk")
+                .with("resource_group/states/shop", "{\"r_u\":{\"tokens\":1e999}}")
+                .with("resource_group/keyspace/service_limits/9", "NaN");
+        UnreadableKeys unreadable = new UnreadableKeys();
+        groups = new ResourceGroups(kv, () -> now, unreadable);
+        lead("a");
+        assertEquals(3, unreadable.reasons().size());
+        assertEquals(10, granted(ask("shop", 10)));
+        assertEquals(10, granted(ask("default", 10)));
+        assertEquals("junk", kv.get("resource_group/settings/default"));
+
+        groups.delete(new GroupId(9, "bad")).join();
+        groups.limitService(9, 5).join();
+        groups.modify(new GroupId(GroupId.NO_KEYSPACE, "default"), Group.defaultSettings()).join();
+        assertEquals(Map.of(), unreadable.reasons());
+        lead("a");
+        assertEquals(Map.of(), unreadable.reasons());
+    }
+
+    @Test
+    void defaultGroupsThatCannotBeStoredAreNotKeptInMemory() {
+        kv.with("leader", "b");
+        assertEquals(1, groups.list(77, false).size());
+        assertTrue(groups.serviceLimitOf(77).isEmpty());
     }
 
     @Test
