@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
@@ -127,6 +126,7 @@ public final class AffinityGroups {
      */
     public void follow(String id, AffinityGroup stored) {
         Standing standing = groups.get(id);
+        decided.remove(id);
         if (stored == null) {
             groups.remove(id);
         } else if (standing == null) {
@@ -200,16 +200,17 @@ public final class AffinityGroups {
         }
     }
 
-    /** Groups that have found a place since the last call; they have to be stored. */
+    /**
+     * Returns the groups that have found a place which has to be stored. A group is returned until
+     * its record is written, so that a failed write is retried.
+     */
+    public List<AffinityGroup> unstored() {
+        return decided.stream().map(id -> groups.get(id).group).toList();
+    }
+
+    /** The same as {@link #unstored}. */
     public List<AffinityGroup> takeDecided() {
-        List<AffinityGroup> taken =
-                decided.stream()
-                        .map(groups::get)
-                        .filter(Objects::nonNull)
-                        .map(standing -> standing.group)
-                        .toList();
-        decided.clear();
-        return taken;
+        return unstored();
     }
 
     /** Looks after the stores every ten seconds. */

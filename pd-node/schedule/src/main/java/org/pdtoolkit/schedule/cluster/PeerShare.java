@@ -1,8 +1,8 @@
 package org.pdtoolkit.schedule.cluster;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.pdtoolkit.bytes.Bytes;
+import java.util.Map;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -10,31 +10,43 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * How many peers of a range a store would have if all were spread as the rules want.
- *
- * @param stores among which they are spread
- * @param part {@code LEADER}, {@code LEARNER} or {@code FOLLOWER} for peers of every role
+ * How many peers of a range a store would have if all were spread as the rules want. The rules and
+ * regions of a range are read once, so an instance serves one scheduling round.
  */
-public record PeerShare(Cluster cluster, List<Store> stores, Part part) {
+public final class PeerShare {
+    private final Cluster cluster;
+    private final List<Store> stores;
+    private final Part part;
+    private final Map<KeySpan, Map<Rule, Double>> demands = new HashMap<>();
+
+    /**
+     * @param stores among which the peers are spread
+     * @param part {@code LEADER}, {@code LEARNER} or {@code FOLLOWER} for peers of every role
+     */
+    public PeerShare(Cluster cluster, List<Store> stores, Part part) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.part = part;
+    }
+
     public double of(Store store, KeySpan span) {
         if (!cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
             int replicas = (int) cluster.settings().count(Setting.MAX_REPLICAS);
             List<String> labels = cluster.settings().words(Setting.LOCATION_LABELS);
-            return share(store, stores, span, labels, replicas);
+            return share(store, stores, cluster.regions().count(span), labels, replicas);
         }
+        Map<Rule, Double> regions =
+                demands.computeIfAbsent(
+                        span,
+                        keys -> RuleDemand.of(cluster.rules(), keys, cluster.regions()::count));
         double share = 0;
-        Bytes start = span.start();
-        List<Bytes> ends = new ArrayList<>(cluster.rules().splitKeys(span));
-        ends.add(span.end());
-        for (Bytes end : ends) {
-            KeySpan piece = new KeySpan(start, end);
-            for (Rule rule : cluster.rules().of(piece)) {
-                if (counts(rule) && rule.allows(store)) {
-                    List<Store> allowed = stores.stream().filter(rule::allows).toList();
-                    share += share(store, allowed, piece, rule.locationLabels(), rule.count());
-                }
+        for (Map.Entry<Rule, Double> kind : regions.entrySet()) {
+            Rule rule = kind.getKey();
+            if (counts(rule) && rule.allows(store)) {
+                List<Store> allowed = stores.stream().filter(rule::allows).toList();
+                share +=
+                        share(store, allowed, kind.getValue(), rule.locationLabels(), rule.count());
             }
-            start = end;
         }
         return share;
     }
@@ -48,10 +60,9 @@ public record PeerShare(Cluster cluster, List<Store> stores, Part part) {
     }
 
     private double share(
-            Store store, List<Store> allowed, KeySpan span, List<String> labels, int count) {
-        int regions = cluster.regions().count(span);
+            Store store, List<Store> allowed, double regions, List<String> labels, int count) {
         return part == Part.LEADER
-                ? (double) regions / allowed.size()
+                ? regions / allowed.size()
                 : regions * count * StoreShare.weight(store, allowed, labels, count);
     }
 }

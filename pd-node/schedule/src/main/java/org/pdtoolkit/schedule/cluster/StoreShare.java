@@ -1,17 +1,15 @@
 package org.pdtoolkit.schedule.cluster;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -24,8 +22,9 @@ final class StoreShare {
     private static final long SIZES_MILLIS = 60_000;
 
     private final Cluster cluster;
-    private final Map<KeySpan, Long> sizesMib = new HashMap<>();
-    private long sizesFrom;
+    private Map<Rule, Double> demandMib = Map.of();
+    private RuleSet demandRules;
+    private long demandFrom;
 
     StoreShare(Cluster cluster) {
         this.cluster = cluster;
@@ -37,48 +36,39 @@ final class StoreShare {
         if (!cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
             int replicas = (int) cluster.settings().count(Setting.MAX_REPLICAS);
             List<String> labels = cluster.settings().words(Setting.LOCATION_LABELS);
-            return sizeMib(KeySpan.ALL) * replicas * weight(store, stores, labels, replicas);
+            return weight(store, stores, labels, replicas) * replicas * cluster.regions().sizeMib();
         }
         double share = 0;
-        Bytes start = Bytes.EMPTY;
-        List<Bytes> ends = new ArrayList<>(cluster.rules().splitKeys(KeySpan.ALL));
-        ends.add(Bytes.EMPTY);
-        for (Bytes end : ends) {
-            share += of(store, stores, new KeySpan(start, end));
-            start = end;
-        }
-        return share;
-    }
-
-    private double of(Store store, List<Store> stores, KeySpan span) {
-        double share = 0;
-        for (Rule rule : cluster.rules().of(span)) {
+        for (Map.Entry<Rule, Double> kind : demandMib().entrySet()) {
+            Rule rule = kind.getKey();
             if (rule.allows(store)) {
                 List<Store> allowed = stores.stream().filter(rule::allows).toList();
                 double weight = weight(store, allowed, rule.locationLabels(), rule.count());
-                share += sizeMib(span) * rule.count() * weight;
+                share += kind.getValue() * rule.count() * weight;
             }
         }
         return share;
     }
 
+    private Map<Rule, Double> demandMib() {
+        RuleSet rules = cluster.rules();
+        if (!rules.splits(KeySpan.ALL)) {
+            return RuleDemand.of(rules, KeySpan.ALL, all -> cluster.regions().sizeMib());
+        }
+        if (rules != demandRules || cluster.now() - demandFrom > SIZES_MILLIS) {
+            demandMib = RuleDemand.of(rules, KeySpan.ALL, this::sizeMib);
+            demandRules = rules;
+            demandFrom = cluster.now();
+        }
+        return demandMib;
+    }
+
     private double sizeMib(KeySpan span) {
-        if (span.equals(KeySpan.ALL)) {
-            return cluster.regions().sizeMib();
+        long sum = 0;
+        for (Region region : cluster.regions().scan(span, 0)) {
+            sum += region.flow().sizeMib();
         }
-        if (cluster.now() - sizesFrom > SIZES_MILLIS) {
-            sizesMib.clear();
-            sizesFrom = cluster.now();
-        }
-        return sizesMib.computeIfAbsent(
-                span,
-                keys -> {
-                    long sum = 0;
-                    for (Region region : cluster.regions().scan(keys, 0)) {
-                        sum += region.flow().sizeMib();
-                    }
-                    return sum;
-                });
+        return sum;
     }
 
     /**

@@ -1,10 +1,12 @@
 package org.pdtoolkit.server.pd.http;
 
+import java.util.HexFormat;
 import org.pdtoolkit.server.errors.Refusal;
 
 /**
  * Measures a regular expression before it is compiled. RE2/J expands counted repetitions, so {@code
- * ((a{1000}){1000}){1000}} would fill the heap, and it recurses into nested groups.
+ * ((a{1000}){1000}){1000}} would fill the heap. It also recurses into nested groups, copies a table
+ * for each Unicode class, and folds the case of a range character by character.
  *
  * <p>The syntax is not checked here: RE2/J rejects an invalid expression before it expands any.
  */
@@ -14,8 +16,25 @@ final class PatternSize {
     /** Sizes stop growing here, so that they cannot overflow. */
     private static final long SATURATED = Integer.MAX_VALUE;
 
+    private static final int UNICODE_CLASS_SIZE = 100;
+    private static final int FOLDED_CHARACTERS_PER_ELEMENT = 32;
+
+    /** RE2/J 1.8 loops forever when it folds the case of these old Cyrillic letter variants. */
+    private static final int UNFOLDABLE_FIRST = 0x1C80;
+
+    private static final int UNFOLDABLE_LAST = 0x1C88;
+
+    /** Stands for a member of a class that is a class itself, such as {@code \d}. */
+    private static final int CLASS = -1;
+
     private final String regex;
     private int at;
+
+    /** Whether the flag {@code i} has occurred; its scope is not tracked. */
+    private boolean foldsCase;
+
+    /** The cost of building character classes, which repetitions share. */
+    private long classes;
 
     private PatternSize(String regex) {
         this.regex = regex;
@@ -23,12 +42,13 @@ final class PatternSize {
 
     /**
      * Returns the number of characters, classes, groups and operators with all counted repetitions
-     * written out.
+     * written out. Large classes count as several.
      *
-     * @throws Refusal if groups nest deeper than {@link #DEPTH_MAX}
+     * @throws Refusal if groups nest deeper than {@link #DEPTH_MAX}, or a case cannot be folded
      */
     static long of(String regex) {
-        return new PatternSize(regex).sequence(0);
+        PatternSize size = new PatternSize(regex);
+        return size.sequence(0) + size.classes;
     }
 
     /** Reads up to the parenthesis that closes the current group. */
@@ -63,6 +83,7 @@ final class PatternSize {
         int end = at;
         if (first == '(' && regex.startsWith("?", at)) {
             end = skip(at + 1, "imsU-");
+            foldsCase |= regex.substring(at, end).contains("i");
             end = regex.startsWith(")", end) ? end + 1 : at;
         } else if (first == '\\' && regex.startsWith("Q\\E", at)) {
             end = at + 3;
@@ -102,16 +123,19 @@ final class PatternSize {
             skipClass();
         } else if (first == '\\' && regex.startsWith("Q", at)) {
             skipPast("\\E");
+            regex.substring(start, at).chars().forEach(quoted -> fold(quoted, quoted));
             return at - start;
-        } else if (first == '\\') {
-            skipEscape();
+        } else {
+            at--;
+            int literal = character();
+            fold(literal, literal);
         }
         return 1;
     }
 
     private void skipClass() {
         at += regex.startsWith("^", at) ? 1 : 0;
-        // A bracket in first place is literal, and so is one that ends a range.
+        // A bracket in first place is literal.
         for (boolean first = true; at < regex.length(); first = false) {
             if (regex.charAt(at) == ']' && !first) {
                 at++;
@@ -119,30 +143,66 @@ final class PatternSize {
             }
             if (regex.startsWith("[:", at) && regex.indexOf(":]", at) >= 0) {
                 skipPast(":]");
-            } else if (skipMember() && regex.startsWith("-", at) && !regex.startsWith("-]", at)) {
-                at++;
-                skipMember();
+                continue;
             }
+            int low = character();
+            boolean range =
+                    low != CLASS && regex.startsWith("-", at) && !regex.startsWith("-]", at);
+            at += range ? 1 : 0;
+            fold(low, range ? character() : low);
         }
     }
 
-    /** Skips a character or an escape in a class, and returns whether a range can start with it. */
-    private boolean skipMember() {
-        if (at >= regex.length() || regex.charAt(at++) != '\\') {
-            return true;
+    private void fold(int low, int high) {
+        if (foldsCase && low <= UNFOLDABLE_LAST && high >= UNFOLDABLE_FIRST) {
+            throw RequestPattern.refusal(
+                    "U+%04X to U+%04X cannot be matched without case: leave them out",
+                    UNFOLDABLE_FIRST, UNFOLDABLE_LAST);
         }
-        boolean isClass = at < regex.length() && "dDsSwWpP".indexOf(regex.charAt(at)) >= 0;
-        skipEscape();
-        return !isClass;
+        classes += foldsCase ? Math.max(0, high - low) / FOLDED_CHARACTERS_PER_ELEMENT : 0;
     }
 
-    private void skipEscape() {
-        boolean named = regex.startsWith("p", at) || regex.startsWith("P", at);
-        if ((named || regex.startsWith("x", at)) && regex.startsWith("{", at + 1)) {
+    /**
+     * Reads a character or an escape. Returns its code point or {@link #CLASS}; for a short escape,
+     * which stands for a low code point, returns 0.
+     */
+    private int character() {
+        int first = next();
+        if (first != '\\') {
+            return first;
+        }
+        int kind = next();
+        int start = at;
+        if (kind == 'p' || kind == 'P') {
+            classes += UNICODE_CLASS_SIZE;
+            if (next() == '{') {
+                skipPast("}");
+            }
+        } else if (kind == 'x' && !regex.startsWith("{", at)) {
+            at = Math.min(at + 2, regex.length());
+        } else if (kind >= '0' && kind <= '7') {
+            at = Math.min(at + 2, skip(at, "01234567"));
+        } else if (kind == 'x') {
             skipPast("}");
-        } else {
-            at += named ? 2 : 1;
+            return regex.substring(start, at)
+                    .chars()
+                    .filter(HexFormat::isHexDigit)
+                    .map(HexFormat::fromHexDigit)
+                    .reduce(
+                            0,
+                            (sum, digit) -> Math.min(16 * sum + digit, Character.MAX_CODE_POINT));
         }
+        if ("dDsSwWpP".indexOf(kind) >= 0) {
+            return CLASS;
+        }
+        return kind < 128 ? 0 : kind;
+    }
+
+    /** Returns the next code point; 0 at the end. */
+    private int next() {
+        int next = at < regex.length() ? regex.codePointAt(at) : 0;
+        at = Math.min(at + Character.charCount(next), regex.length());
+        return next;
     }
 
     private void skipPast(String end) {
