@@ -34,6 +34,12 @@ public enum ConfigErrors implements ErrorRow {
             refused(400),
             "need to clean up TTL first for %s",
             "wait until the temporary value has run out, or delete it with ttlSecond=0"),
+    OUT_OF_RANGE("PD-1809", refused(400), "%s cannot be %s: it must be %s", Hints.RANGE),
+    TOO_LARGE(
+            "PD-1810",
+            refused(400),
+            "the settings would take %s bytes; the limit is %s",
+            "remove entries from the lists and maps among the settings"),
 
     // Scheduling.
     RANGE("PD-1811", refused(500), "%s should between %s and %s", Hints.RANGE),

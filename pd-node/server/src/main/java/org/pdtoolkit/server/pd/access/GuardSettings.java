@@ -117,31 +117,44 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return json;
     }
 
+    /** Loads the record; a part that is unreadable has its default, so that it can be set again. */
     static GuardSettings decoded(Bytes stored) {
-        Map<?, ?> json = (Map<?, ?>) JsonTree.parse(stored);
+        Map<?, ?> json;
+        try {
+            json = object(JsonTree.parse(stored));
+        } catch (IllegalArgumentException e) {
+            return STANDARD;
+        }
         GuardSettings settings =
                 new GuardSettings(
-                        on((Map<?, ?>) json.get(AUDIT), ENABLE_AUDIT),
-                        STANDARD.http,
-                        STANDARD.grpc);
+                        on(object(json.get(AUDIT)), ENABLE_AUDIT), STANDARD.http, STANDARD.grpc);
         for (Section section : Section.values()) {
-            Map<?, ?> shown = (Map<?, ?>) json.get(section.text);
+            Map<?, ?> shown = object(json.get(section.text));
             Map<String, Limit> byName = new TreeMap<>();
-            ((Map<?, ?>) shown.get(section.limits))
-                    .forEach((name, limit) -> byName.put((String) name, limit((Map<?, ?>) limit)));
+            object(shown.get(section.limits))
+                    .forEach((name, limit) -> byName.put((String) name, limit(object(limit))));
             settings = settings.with(section, new Limits(on(shown, section.switchName), byName));
         }
         return settings;
     }
 
+    private static Map<?, ?> object(Object json) {
+        return json instanceof Map<?, ?> fields ? fields : Map.of();
+    }
+
     private static boolean on(Map<?, ?> section, String name) {
-        return "true".equals(section.get(name));
+        return !"false".equals(section.get(name));
     }
 
     private static Limit limit(Map<?, ?> json) {
-        return new Limit(
-                ((Number) json.get("QPS")).doubleValue(),
-                ((Number) json.get("QPSBurst")).longValue(),
-                ((Number) json.get("ConcurrencyLimit")).longValue());
+        return Limit.NONE
+                .withRate(nonNegative(json.get("QPS")))
+                .withAtOnce((long) nonNegative(json.get("ConcurrencyLimit")));
+    }
+
+    private static double nonNegative(Object json) {
+        return json instanceof Number number
+                ? Math.max(0, Math.min(Long.MAX_VALUE, number.doubleValue()))
+                : 0;
     }
 }

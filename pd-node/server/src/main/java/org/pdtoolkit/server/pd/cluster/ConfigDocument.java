@@ -1,5 +1,10 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
+import org.pdtoolkit.server.errors.Refusal;
+import java.util.Collections;
+import java.util.List;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,16 +16,34 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.server.rest.JsonTree;
 
 /**
- * The record {@link Records#CONFIG}: PD's settings as JSON, by section and name. What is not in it
- * has its standard value, and what is in it and unknown here stays.
+ * The record {@link Records#CONFIG}: PD's settings as JSON, by section and name. An absent setting
+ * has its default, and unknown names are preserved.
+ *
+ * <p>Every value is validated against {@link ConfigTable} when it is set. A stored value that is
+ * invalid stays in the record and is listed by {@link #problems} until it is set again; readers get
+ * the nearest valid value or the default.
  *
  * <p>Thread: safe, immutable.
  */
 public final class ConfigDocument {
+    /** All settings at their defaults. */
+    public static final ConfigDocument EMPTY = new ConfigDocument(Map.of());
+
     private static final String SCHEDULE = "schedule";
+    private static final String REPLICATION = "replication";
     private static final String STORE_LIMIT = "store-limit";
     private static final String ADD_PEER = "add-peer";
     private static final String REMOVE_PEER = "remove-peer";
+    private static final Row MAX_REPLICAS = ConfigTable.row(Setting.MAX_REPLICAS.path());
+
+    /**
+     * Top-level marker of a record that lost settings. It survives other writes, and is removed
+     * when the operator sets {@code max-replicas}.
+     */
+    private static final String DAMAGED = "damaged";
+
+    /** Path of the placement rule pd/default, which repeats the replication settings. */
+    private static final String DEFAULT_RULE = "rules/7064-64656661756c74";
 
     private final Map<String, Object> tree;
 
@@ -28,20 +51,89 @@ public final class ConfigDocument {
         this.tree = tree;
     }
 
-    /**
-     * @throws IllegalArgumentException the record cannot be read
-     */
+    /** Loads the record; never throws because of its content. */
     public static ConfigDocument of(Records records) {
-        Bytes json = records.get(Records.CONFIG);
-        return new ConfigDocument(json == null ? Map.of() : object(JsonTree.parse(json)));
+        return parse(records.get(Records.CONFIG), records.get(DEFAULT_RULE));
+    }
+
+    /**
+     * Like {@link #of(Records)}, from the record alone.
+     *
+     * @param json null if nothing is stored
+     */
+    public static ConfigDocument of(Bytes json) {
+        return parse(json, null);
+    }
+
+    /** Loads a section that has a record of its own; never throws because of its content. */
+    public static ConfigDocument ofSection(String section, Bytes json) {
+        return EMPTY.put(object(SalvagedJson.parse(json).value()), section);
+    }
+
+    private static ConfigDocument parse(Bytes json, Bytes defaultRule) {
+        if (json == null) {
+            return EMPTY;
+        }
+        SalvagedJson parsed = SalvagedJson.parse(json);
+        Map<String, Object> tree = new LinkedHashMap<>(object(parsed.value()));
+        boolean lostSection =
+                tree.entrySet()
+                        .removeIf(
+                                section ->
+                                        ConfigTable.hasSection(section.getKey())
+                                                && section.getValue() != null
+                                                && !(section.getValue() instanceof Map<?, ?>));
+        ConfigDocument document = new ConfigDocument(tree);
+        boolean intact =
+                parsed.complete()
+                        && parsed.value() instanceof Map<?, ?>
+                        && !lostSection
+                        && !document.isOutOfRange(MAX_REPLICAS);
+        return intact ? document : document.recovered(defaultRule);
+    }
+
+    /** Marks the document as damaged, and takes lost replication settings from the default rule. */
+    private ConfigDocument recovered(Bytes defaultRule) {
+        Map<String, Object> rule =
+                object(defaultRule == null ? null : SalvagedJson.parse(defaultRule).value());
+        Object labels =
+                rule.get("location_labels") instanceof List<?> keys
+                        ? SettingForm.toJson(Setting.LOCATION_LABELS, keys)
+                        : null;
+        return orElse(Setting.MAX_REPLICAS, rule.get("count"))
+                .orElse(Setting.LOCATION_LABELS, labels)
+                .orElse(Setting.ISOLATION_LEVEL, rule.get("isolation_level"))
+                .put(true, DAMAGED);
+    }
+
+    private ConfigDocument orElse(Setting setting, Object value) {
+        Row row = ConfigTable.row(setting.path());
+        return row.range().contains(stored(row.names()))
+                ? this
+                : put(row.range().contains(value) ? value : null, row.names());
     }
 
     public Bytes encode() {
         return JsonTree.encode(tree);
     }
 
-    /** A value in the form of {@link JsonTree}; null when it is not there. */
+    /** Returns a value in the form of {@link JsonTree}, or null if it is not set. */
     public Object get(String... path) {
+        Object value = stored(path);
+        Row row = value == null ? null : ConfigTable.row(String.join(".", path));
+        return row == null || row.range().contains(value)
+                ? value
+                : row.range().nearest().apply(value);
+    }
+
+    /** Returns the value in effect: the one that is set, or else the default. */
+    public Object value(Row row) {
+        Object value = get(row.names());
+        boolean unset = value == null || (row.type().equals("schedulers") && List.of().equals(value));
+        return unset ? row.standard() : value;
+    }
+
+    private Object stored(String... path) {
         Object value = tree;
         for (String name : path) {
             value = value instanceof Map<?, ?> fields ? fields.get(name) : null;
@@ -49,18 +141,69 @@ public final class ConfigDocument {
         return value;
     }
 
+    private boolean isOutOfRange(Row row) {
+        Object value = stored(row.names());
+        return value != null && !row.range().contains(value);
+    }
+
+    /** Returns whether setting this row corrects a problem, even to the value now in effect. */
+    public boolean needsCorrection(Row row) {
+        return isOutOfRange(row) || (row.equals(MAX_REPLICAS) && isDamaged());
+    }
+
+    private boolean isDamaged() {
+        return tree.containsKey(DAMAGED);
+    }
+
+    /** Returns whether the number or the placement of replicas is in doubt. */
+    public boolean replicationInDoubt() {
+        return ConfigTable.rows().stream()
+                .anyMatch(row -> row.path().startsWith(REPLICATION + ".") && needsCorrection(row));
+    }
+
+    /** Describes each invalid stored value and how to correct it. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (isDamaged()) {
+            problems.add(
+                    "the record was damaged and settings may be lost: check 'pdctl config show"
+                            + " all', then confirm with 'pdctl config set max-replicas N'");
+        }
+        for (Row row : ConfigTable.rows()) {
+            if (isOutOfRange(row)) {
+                problems.add(
+                        "%s is stored as %s but must be %s; %s is in effect until it is set again"
+                                .formatted(
+                                        row.path(),
+                                        ValueRange.shown(stored(row.names())),
+                                        row.range().description(),
+                                        ValueRange.shown(value(row))));
+            }
+        }
+        return problems;
+    }
+
     /**
-     * @param value in the form of {@link JsonTree}; null takes the name out
+     * @param value in the form of {@link JsonTree}; null removes the name
+     * @throws Refusal if the path is a setting and the value is outside its range
      */
     public ConfigDocument with(Object value, String... path) {
+        Row row = ConfigTable.row(String.join(".", path));
+        if (row != null && value != null) {
+            RangeRefusals.check(row, value);
+        }
+        ConfigDocument changed = put(value, path);
+        return MAX_REPLICAS.equals(row) ? changed.put(null, DAMAGED) : changed;
+    }
+
+    private ConfigDocument put(Object value, String... path) {
         return new ConfigDocument(set(tree, value, path));
     }
 
     private static Map<String, Object> set(Map<String, Object> from, Object value, String... path) {
         Map<String, Object> changed = new LinkedHashMap<>(from);
         if (path.length > 1) {
-            Object inner = from.get(path[0]);
-            Map<String, Object> fields = inner instanceof Map<?, ?> ? object(inner) : Map.of();
+            Map<String, Object> fields = object(from.get(path[0]));
             changed.put(path[0], set(fields, value, Arrays.copyOfRange(path, 1, path.length)));
         } else if (value == null) {
             changed.remove(path[0]);
@@ -72,10 +215,7 @@ public final class ConfigDocument {
 
     @SuppressWarnings("unchecked")
     private static Map<String, Object> object(Object value) {
-        if (value instanceof Map<?, ?> fields) {
-            return (Map<String, Object>) fields;
-        }
-        throw new IllegalArgumentException("expected an object, got " + value);
+        return value instanceof Map<?, ?> fields ? (Map<String, Object>) fields : Map.of();
     }
 
     /** Sets one setting in PD's form. */
@@ -83,11 +223,7 @@ public final class ConfigDocument {
         return with(SettingForm.toJson(setting, value), setting.path().split("\\."));
     }
 
-    /**
-     * All settings that scheduling knows.
-     *
-     * @throws IllegalArgumentException one has a value of another kind
-     */
+    /** Returns all settings that scheduling reads. */
     public Settings settings() {
         Settings settings = Settings.STANDARD;
         for (Setting setting : Setting.values()) {
@@ -115,37 +251,50 @@ public final class ConfigDocument {
 
     /** Null when nothing is set for the store. */
     public StoreLimit storeLimit(long storeId) {
-        return get(SCHEDULE, STORE_LIMIT, Long.toUnsignedString(storeId)) instanceof Map<?, ?> limit
-                ? new StoreLimit(number(limit.get(ADD_PEER)), number(limit.get(REMOVE_PEER)))
-                : null;
+        String id = Long.toUnsignedString(storeId);
+        Object limit = ValueRange.nearestStoreLimit(id, stored(SCHEDULE, STORE_LIMIT, id));
+        return limit == null ? null : new StoreLimit(rate(limit, ADD_PEER), rate(limit, REMOVE_PEER));
+    }
+
+    private static double rate(Object limit, String name) {
+        return ((Number) object(limit).get(name)).doubleValue();
     }
 
     /**
-     * @param limit null: as all others
+     * @param limit null: the default limit applies
      */
     public ConfigDocument withStoreLimit(long storeId, StoreLimit limit) {
-        Map<String, Object> fields = null;
-        if (limit != null) {
-            fields = new LinkedHashMap<>();
-            fields.put(ADD_PEER, limit.addPeer());
-            fields.put(REMOVE_PEER, limit.removePeer());
-        }
-        return with(fields, SCHEDULE, STORE_LIMIT, Long.toUnsignedString(storeId));
+        return withStoreLimits(Collections.singletonMap(storeId, limit));
     }
 
-    /** Lets {@code limits} follow. */
+    /** Like {@link #withStoreLimit} for many stores, in linear time. */
+    public ConfigDocument withStoreLimits(Map<Long, StoreLimit> limits) {
+        Map<String, Object> all = new LinkedHashMap<>(object(stored(SCHEDULE, STORE_LIMIT)));
+        limits.forEach(
+                (storeId, limit) ->
+                        all.compute(
+                                Long.toUnsignedString(storeId),
+                                (id, old) -> limit == null ? null : json(limit)));
+        return put(all, SCHEDULE, STORE_LIMIT);
+    }
+
+    private static Map<String, Object> json(StoreLimit limit) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put(ADD_PEER, limit.addPeer());
+        fields.put(REMOVE_PEER, limit.removePeer());
+        fields.forEach(ValueRange.STORE_RATE::check);
+        return fields;
+    }
+
+    /** Applies the limits of single stores to {@code limits}. */
     void applyTo(StoreLimits limits) {
-        if (get(SCHEDULE, STORE_LIMIT) instanceof Map<?, ?> stores) {
-            for (Object key : stores.keySet()) {
-                long id = Long.parseUnsignedLong((String) key);
-                StoreLimit limit = storeLimit(id);
-                limits.rate(id, StoreLimits.Change.ADD_PEER, limit.addPeer());
-                limits.rate(id, StoreLimits.Change.REMOVE_PEER, limit.removePeer());
-            }
-        }
-    }
-
-    private static double number(Object value) {
-        return value instanceof Number number ? number.doubleValue() : 0;
+        object(get(SCHEDULE, STORE_LIMIT))
+                .forEach(
+                        (key, limit) -> {
+                            long id = Long.parseUnsignedLong(key);
+                            limits.rate(id, StoreLimits.Change.ADD_PEER, rate(limit, ADD_PEER));
+                            limits.rate(
+                                    id, StoreLimits.Change.REMOVE_PEER, rate(limit, REMOVE_PEER));
+                        });
     }
 }

@@ -26,6 +26,14 @@ public final class LabelFormat {
         check(value, VALUE);
     }
 
+    static boolean isKey(String key) {
+        return KEY.matcher(key).matches();
+    }
+
+    static boolean isValue(String value) {
+        return VALUE.matcher(value).matches();
+    }
+
     private static void check(String text, Pattern format) {
         if (!format.matcher(text).matches()) {
             throw new Refusal(ConfigErrors.LABEL_FORMAT, text, format.pattern());

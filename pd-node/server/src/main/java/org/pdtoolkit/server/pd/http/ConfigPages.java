@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.http;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +63,7 @@ public final class ConfigPages implements Pages {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .always("GET", "/config", shown(node::whole))
+                .always("GET", "/config", this::whole)
                 .always("POST", "/config", this::set)
                 .always("GET", "/config/default", (call, variables) -> done(standardConfig()))
                 .always("GET", "/config/schedule", shown(ConfigView::schedule))
@@ -88,10 +90,21 @@ public final class ConfigPages implements Pages {
     }
 
     private HttpReply standardConfig() {
-        Map<String, Object> whole = standard.whole(ConfigDocument.of(Records.NONE));
-        whole.put("schedule", ConfigView.section(ConfigDocument.of(Records.NONE), "schedule"));
+        Map<String, Object> whole = standard.whole(ConfigDocument.EMPTY);
+        whole.put("schedule", ConfigView.section(ConfigDocument.EMPTY, "schedule"));
         whole.put("label-property", null);
         return Replies.tree(200, whole);
+    }
+
+    private CompletionStage<HttpReply> whole(HttpCall call, List<String> variables) {
+        return config.read()
+                .thenCombine(
+                        items.controller(),
+                        (document, controller) -> {
+                            Map<String, Object> whole = node.whole(document);
+                            whole.put("controller", controller);
+                            return Replies.tree(200, whole);
+                        });
     }
 
     private Page shown(Function<ConfigDocument, Object> view) {
@@ -193,6 +206,10 @@ public final class ConfigPages implements Pages {
                     default -> throw new Refusal(ConfigErrors.LABEL_ACTION, action);
                 };
         String type = input.getOrDefault("type", "");
+        if (action.equals("set") && ConfigTable.row("label-property." + type) == null) {
+            throw new Refusal(
+                    ConfigErrors.OUT_OF_RANGE, "type", ValueRange.shown(type), "reject-leader");
+        }
         return changed(
                 document -> {
                     List<Object> labels = new ArrayList<>();

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.http;
 
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ public final class GuardPages implements Pages {
 
     /** Requests whose limits could lock operators out. */
     private static final Set<String> FREE = Set.of("SetRateLimitConfig", "SetGRPCRateLimitConfig");
+
+    /** Requests per second, or concurrent requests; 0 removes the limit. */
+    private static final ValueRange LIMIT = ValueRange.number("0", "1e12");
 
     private static final long FIRST_NANOS = 500_000;
     private static final int BOUNDS = 13;
@@ -229,8 +234,17 @@ public final class GuardPages implements Pages {
     /** Only what is given changes. */
     private CompletionStage<HttpReply> set(
             Section section, String name, Map<String, Object> body, String subject) {
-        Number rate = body.get("qps") instanceof Number number ? number : null;
-        Number atOnce = body.get("concurrency") instanceof Number number ? number : null;
+        try {
+            for (String key : List.of("qps", "concurrency")) {
+                if (body.get(key) != null) {
+                    LIMIT.check(key, body.get(key));
+                }
+            }
+        } catch (Refusal e) {
+            return refused(e.getMessage());
+        }
+        Number rate = (Number) body.get("qps");
+        Number atOnce = (Number) body.get("concurrency");
         if (rate == null && atOnce == null) {
             return SecondApi.done(text(200, subject + " is not changed."));
         }

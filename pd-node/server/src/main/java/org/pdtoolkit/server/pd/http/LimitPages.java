@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.http;
 
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,7 @@ public final class LimitPages implements Pages {
         if (!(body.get("rate") instanceof Number rate) || rate.doubleValue() <= 0) {
             throw new Refusal(RequestErrors.RATE_BAD);
         }
+        ValueRange.STORE_RATE.check("rate", rate);
         double perMinute = rate.doubleValue();
         if (!body.containsKey("type")) {
             return new NewLimit(perMinute, perMinute);

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.http;
 
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -264,6 +265,7 @@ public final class StorePages implements Pages {
             if (!(body.get(name) instanceof Number weight) || weight.doubleValue() < 0) {
                 throw new Refusal(RequestErrors.WEIGHT_BAD, name);
             }
+            ValueRange.STORE_WEIGHT.check(name, weight);
             weights.put(name, weight.doubleValue());
         }
         return changed(

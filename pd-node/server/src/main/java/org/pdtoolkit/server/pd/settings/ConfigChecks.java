@@ -1,5 +1,8 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.option.Setting;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,17 +13,12 @@ import org.pdtoolkit.server.pd.cluster.LabelFormat;
 import org.pdtoolkit.wire.ConfigErrors;
 
 /**
- * Whether settings fit together. Each section is checked if it was changed, in the order and the
- * words of PD: the methods {@code Validate} in {@code pkg/schedule/config/config.go} and {@code
- * server/config/config.go}.
+ * Rules that involve more than one setting, with PD's messages. A rule is checked only if one of its
+ * settings changed, so that an invalid stored value does not block other changes.
  */
 final class ConfigChecks {
-    private static final int WORKERS_MAX = 8;
-    private static final long SPLIT_CHECK_NANOS_MIN = 1_000_000;
-    private static final long SPLIT_CHECK_NANOS_MAX = 100_000_000;
-    private static final double MEMORY_MAX = 0.99;
-    private static final double GC_TRIGGER_MIN = 0.5;
-    private static final double GC_TUNER_MAX = 0.9;
+    /** Leaves room in the record for the limits of stores that join later. */
+    private static final int RECORD_BYTES_MAX = 1 << 20;
 
     /** What PD refuses once it is set. */
     private static final List<String> DEPRECATED =
@@ -36,126 +34,51 @@ final class ConfigChecks {
     private ConfigChecks() {}
 
     /**
-     * @throws Refusal the changed settings do not fit
+     * @throws Refusal if the changed settings contradict each other
      */
     static void check(ConfigDocument before, ConfigDocument after) {
-        if (ConfigEdit.changed(before, after, "schedule")) {
-            schedule(ConfigView.section(after, "schedule"));
-        }
-        if (ConfigEdit.changed(before, after, "replication")) {
-            replication(ConfigView.section(after, "replication"));
-        }
-        if (ConfigEdit.changed(before, after, "pd-server")) {
-            server(ConfigView.section(after, "pd-server"));
-        }
-        if (ConfigEdit.changed(before, after, "keyspace")) {
-            keyspace(after);
-        }
-        if (ConfigEdit.changed(before, after, "replication-mode")) {
-            mode(after);
-        }
-        if (ConfigEdit.changed(
-                before, after, "micro-service", "enable-resource-manager-fallback")) {
-            throw new Refusal(ConfigErrors.NOT_WHILE_RUNNING, "enable-resource-manager-fallback");
-        }
-        // What scheduling cannot read must never be stored: no member could lead then.
-        after.settings();
-    }
-
-    private static void schedule(Map<String, Object> section) {
-        if (section.get("default-store-limit") instanceof Map<?, ?> limits) {
-            for (String name : List.of("add-peer", "remove-peer")) {
-                if (number(limits.get(name)) < 0) {
-                    throw new Refusal(ConfigErrors.LIMIT, "default-store-limit." + name);
-                }
-            }
-        }
-        if (number(section.get("tolerant-size-ratio")) < 0) {
-            throw new Refusal(ConfigErrors.NEGATIVE, "tolerant-size-ratio");
-        }
-        within(section, "low-space-ratio", 0, 1);
-        within(section, "high-space-ratio", 0, 1);
-        if (number(section.get("low-space-ratio")) <= number(section.get("high-space-ratio"))) {
+        Settings settings = after.settings();
+        if (changed(before, after, "schedule", "low-space-ratio", "high-space-ratio")
+                && settings.ratio(Setting.LOW_SPACE_RATIO)
+                        <= settings.ratio(Setting.HIGH_SPACE_RATIO)) {
             throw new Refusal(ConfigErrors.SPACE_RATIOS);
         }
-        choice(section, "leader-schedule-policy", Set.of("count", "size"));
-        String threshold = "slow-store-evicting-affected-store-ratio-threshold";
-        if (number(section.get(threshold)) == 0) {
-            throw new Refusal(ConfigErrors.UNSET, threshold);
-        }
-        double workers = number(section.get("patrol-region-worker-count"));
-        if (workers < 1 || workers > WORKERS_MAX) {
-            throw new Refusal(ConfigErrors.WORKERS, "patrol-region-worker-count", 1, WORKERS_MAX);
-        }
         for (String name : DEPRECATED) {
-            if (section.containsKey(name)) {
+            if (changed(before, after, "schedule", name)
+                    && ConfigView.section(after, "schedule").containsKey(name)) {
                 throw new Refusal(ConfigErrors.DEPRECATED, name);
             }
         }
-    }
-
-    private static void replication(Map<String, Object> section) {
-        List<String> labels = words(section.get("location-labels"));
-        labels.forEach(LabelFormat::checkKey);
-        Object level = section.get("isolation-level");
-        if (!level.equals("") && !labels.contains(level)) {
+        String level = settings.text(Setting.ISOLATION_LEVEL);
+        if (changed(before, after, "replication", "location-labels", "isolation-level")
+                && !level.isEmpty()
+                && !settings.words(Setting.LOCATION_LABELS).contains(level)) {
             throw new Refusal(ConfigErrors.ISOLATION_LEVEL);
         }
-    }
-
-    static List<String> words(Object joined) {
-        return joined.equals("") ? List.of() : List.of(((String) joined).split(",", -1));
-    }
-
-    private static void server(Map<String, Object> section) {
-        choice(section, "key-type", Set.of("table", "raw", "txn"));
-        if (number(section.get("flow-round-by-digit")) < 0) {
-            throw new Refusal(ConfigErrors.FLOW_ROUNDING);
-        }
-        within(section, "server-memory-limit", 0, MEMORY_MAX);
-        within(section, "server-memory-limit-gc-trigger", GC_TRIGGER_MIN, MEMORY_MAX);
-        within(section, "gc-tuner-threshold", 0, GC_TUNER_MAX);
-    }
-
-    private static void keyspace(ConfigDocument config) {
         String interval = "check-region-split-interval";
-        long nanos =
-                GoTime.durationNanos((String) ConfigView.section(config, "keyspace").get(interval));
-        if (nanos < SPLIT_CHECK_NANOS_MIN || nanos > SPLIT_CHECK_NANOS_MAX) {
-            throw new Refusal(ConfigErrors.RANGE, "[keyspace] " + interval, "1ms", "100ms");
-        }
-        if (ConfigView.millis(config, "keyspace", interval)
-                >= ConfigView.millis(config, "keyspace", "wait-region-split-timeout")) {
+        String timeout = "wait-region-split-timeout";
+        if (changed(before, after, "keyspace", interval, timeout)
+                && ConfigView.millis(after, "keyspace", interval)
+                        >= ConfigView.millis(after, "keyspace", timeout)) {
             throw new Refusal(ConfigErrors.SPLIT_WAIT);
         }
-    }
-
-    private static void mode(ConfigDocument config) {
-        Object mode = config.get("replication-mode", "replication-mode");
-        if (mode != null && !((String) mode).matches("(?i)majority|dr[-_]auto[-_]sync")) {
-            throw new Refusal(ConfigErrors.REPLICATION_MODE, mode);
+        int bytes = after.encode().size();
+        if (bytes > RECORD_BYTES_MAX && bytes > before.encode().size()) {
+            throw new Refusal(ConfigErrors.TOO_LARGE, bytes, RECORD_BYTES_MAX);
         }
     }
 
-    private static void choice(Map<String, Object> section, String name, Set<String> words) {
-        Object word = section.get(name);
-        if (!words.contains(word)) {
-            throw new Refusal(ConfigErrors.CHOICE, name, word);
+    /** Like {@link #check}, and refuses settings that only the configuration file can set. */
+    static void checkRequest(ConfigDocument before, ConfigDocument after) {
+        check(before, after);
+        String fixed = "enable-resource-manager-fallback";
+        if (changed(before, after, "micro-service", fixed)) {
+            throw new Refusal(ConfigErrors.NOT_WHILE_RUNNING, fixed);
         }
     }
 
-    private static void within(Map<String, Object> section, String name, double min, double max) {
-        double value = number(section.get(name));
-        if (value < min || value > max) {
-            throw new Refusal(ConfigErrors.RANGE, name, text(min), text(max));
-        }
-    }
-
-    private static String text(double bound) {
-        return bound == Math.rint(bound) ? String.valueOf((long) bound) : String.valueOf(bound);
-    }
-
-    private static double number(Object value) {
-        return value instanceof Number number ? number.doubleValue() : 0;
+    private static boolean changed(
+            ConfigDocument before, ConfigDocument after, String section, String... names) {
+        return Arrays.stream(names).anyMatch(name -> ConfigEdit.changed(before, after, section, name));
     }
 }

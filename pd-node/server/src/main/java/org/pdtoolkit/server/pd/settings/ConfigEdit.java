@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -7,14 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Entry;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Group;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Row;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Entry;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Group;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
 import org.pdtoolkit.wire.ConfigErrors;
 
 /**
- * Puts what a client sent into the settings. Nothing is checked here but the form of each value;
- * for the rest see {@link ConfigChecks}.
+ * Applies the values of a request to the settings. Each value is checked for its type and range;
+ * for rules across settings see {@link ConfigChecks}.
  */
 public final class ConfigEdit {
     private ConfigEdit() {}
@@ -25,7 +26,7 @@ public final class ConfigEdit {
      * @throws BadValue a value has another form
      */
     public static ConfigDocument merge(ConfigDocument config, String section, Map<?, ?> values) {
-        return merge(config, ConfigTable.section(section), values, List.of(section));
+        return merge(config, ConfigTable.section(section), values);
     }
 
     /**
@@ -45,12 +46,7 @@ public final class ConfigEdit {
             group = inner;
         }
         String last = path.get(path.size() - 1);
-        ConfigDocument after =
-                merge(
-                        config,
-                        group,
-                        Collections.singletonMap(last, value),
-                        path.subList(0, path.size() - 1));
+        ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
         // PD looks for the name only after a change that changed nothing.
         if (after == config && !group.entries().containsKey(last)) {
             throw new Refusal(ConfigErrors.ITEM_UNKNOWN, last);
@@ -68,21 +64,25 @@ public final class ConfigEdit {
                         .orElse(name);
     }
 
-    private static ConfigDocument merge(
-            ConfigDocument from, Group group, Map<?, ?> values, List<String> path) {
+    /**
+     * Sets one setting from its JSON form.
+     *
+     * @return the same document if nothing changes
+     */
+    static ConfigDocument set(ConfigDocument config, Row row, Object json) {
+        Object old = config.value(row);
+        Object read = ValueForm.of(row.type()).read(json, row.field(), old);
+        boolean corrects = json != null && config.needsCorrection(row);
+        return same(old, read) && !corrects ? config : config.with(read, row.names());
+    }
+
+    private static ConfigDocument merge(ConfigDocument from, Group group, Map<?, ?> values) {
         ConfigDocument config = from;
         for (Map.Entry<?, ?> given : values.entrySet()) {
-            String name = known(group, (String) given.getKey());
-            Entry entry = group.entries().get(name);
-            List<String> inner = new ArrayList<>(path);
-            inner.add(name);
+            Entry entry = group.entries().get(known(group, (String) given.getKey()));
             Object value = given.getValue();
             if (entry instanceof Row row) {
-                Object old = ConfigView.value(row, config, inner);
-                Object read = row.form().read(value, row.field(), old);
-                if (!same(old, read)) {
-                    config = config.with(read, inner.toArray(String[]::new));
-                }
+                config = set(config, row, value);
             } else if (entry instanceof Group part && value != null) {
                 if (!(value instanceof Map<?, ?> fields)) {
                     throw new BadValue(
@@ -92,7 +92,7 @@ public final class ConfigEdit {
                                     + part.field(),
                             true);
                 }
-                config = merge(config, part, fields, inner);
+                config = merge(config, part, fields);
             }
         }
         return config;
@@ -108,7 +108,10 @@ public final class ConfigEdit {
     }
 
     /** A number is the same however it was written. */
-    private static boolean same(Object old, Object read) {
+    static boolean same(Object old, Object read) {
+        if (old instanceof Long && read instanceof Long) {
+            return old.equals(read);
+        }
         return old instanceof Number one && read instanceof Number other
                 ? one.doubleValue() == other.doubleValue()
                 : Objects.equals(old, read);

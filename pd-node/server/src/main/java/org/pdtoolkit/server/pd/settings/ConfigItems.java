@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -73,6 +74,12 @@ public final class ConfigItems {
                         replicated.put(path, value);
                     }
                 });
+        // The controller has a record of its own, which is written second: refuse before either.
+        try {
+            ControllerSettings.check(ofController);
+        } catch (Refusal | BadValue e) {
+            throw new Refusal(ConfigErrors.CONTROLLER_FAILED, e.getMessage());
+        }
         return config.change(document -> edited(document, replicated))
                 .thenCompose(
                         done ->
@@ -80,6 +87,11 @@ public final class ConfigItems {
                                         ? CompletableFuture.completedFuture(null)
                                         : setController(ofController))
                 .thenRun(() -> levels.forEach(logLevel));
+    }
+
+    /** Returns the stored settings of the resource group controller. */
+    public CompletableFuture<Map<String, Object>> controller() {
+        return controller.read();
     }
 
     private CompletableFuture<Void> setController(Map<String, Object> values) {
@@ -97,7 +109,7 @@ public final class ConfigItems {
         List<String> path =
                 name.contains(".")
                         ? Arrays.asList(name.split("\\.", -1))
-                        : find(name, names.whole(ConfigDocument.of(Records.NONE)));
+                        : find(name, names.whole(ConfigDocument.EMPTY));
         if (path.isEmpty()) {
             throw new Refusal(ConfigErrors.ITEM_UNKNOWN, name);
         }
@@ -226,15 +238,18 @@ public final class ConfigItems {
                 || address.equals(before.get(path))) {
             return after;
         }
-        checkUrl(address);
+        checkDashboard(address);
         if (!clientUrls.get().contains(address)) {
             throw new Refusal(ConfigErrors.DASHBOARD, address);
         }
         return after;
     }
 
-    /** Refuses what is no URL with a scheme and a host, in the words of Go's parser. */
-    private static void checkUrl(String text) {
+    /** Refuses all but auto, none and a URL with a scheme and a host, with Go's messages. */
+    static void checkDashboard(String text) {
+        if (DASHBOARDS.contains(text)) {
+            return;
+        }
         if (text.isEmpty()) {
             throw new Refusal(ConfigErrors.URL_FORM, text, "empty url");
         }

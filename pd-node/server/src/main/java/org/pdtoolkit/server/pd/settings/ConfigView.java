@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.SettingForm;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Entry;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Group;
-import org.pdtoolkit.server.pd.settings.ConfigTable.Row;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Entry;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Group;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
 import org.pdtoolkit.server.rest.JsonTree;
 
 /**
@@ -37,7 +38,7 @@ public final class ConfigView {
      * @param name of a section of {@link ConfigTable}
      */
     public static Map<String, Object> section(ConfigDocument config, String name) {
-        return shown(ConfigTable.section(name), config, List.of(name));
+        return shown(ConfigTable.section(name), config);
     }
 
     /**
@@ -46,20 +47,16 @@ public final class ConfigView {
      * @param name within the section
      */
     public static long millis(ConfigDocument config, String section, String name) {
-        String text = (String) section(config, section).get(name);
-        return SettingForm.millis(text);
+        return SettingForm.millis((String) config.value(ConfigTable.row(section + "." + name)));
     }
 
-    private static Map<String, Object> shown(
-            Group group, ConfigDocument config, List<String> path) {
+    private static Map<String, Object> shown(Group group, ConfigDocument config) {
         Map<String, Object> shown = new LinkedHashMap<>();
         for (Map.Entry<String, Entry> entry : group.entries().entrySet()) {
-            List<String> inner = new ArrayList<>(path);
-            inner.add(entry.getKey());
             if (entry.getValue() instanceof Group part) {
-                shown.put(entry.getKey(), shown(part, config, inner));
+                shown.put(entry.getKey(), shown(part, config));
             } else if (entry.getValue() instanceof Row row) {
-                Object value = value(row, config, inner);
+                Object value = config.value(row);
                 if (!row.shownIfSet() || !value.equals(row.standard())) {
                     shown.put(entry.getKey(), value);
                 }
@@ -68,21 +65,13 @@ public final class ConfigView {
         return shown;
     }
 
-    static Object value(Row row, ConfigDocument config, List<String> path) {
-        Object value = config.get(path.toArray(String[]::new));
-        boolean unset = value == null || (row.form() == ValueForm.SCHEDULERS && isEmpty(value));
-        return unset ? row.standard() : value;
-    }
-
-    private static boolean isEmpty(Object value) {
-        return value instanceof List<?> list && list.isEmpty();
-    }
-
     /** Stores with certain labels that are treated in a certain way, by the name of that way. */
     public static Map<String, Object> labelProperties(ConfigDocument config) {
         Map<String, Object> shown = new TreeMap<>();
         if (config.get("label-property") instanceof Map<?, ?> properties) {
-            properties.forEach((type, labels) -> shown.put((String) type, labels));
+            for (Object type : properties.keySet()) {
+                shown.put((String) type, config.get("label-property", (String) type));
+            }
         }
         return shown;
     }

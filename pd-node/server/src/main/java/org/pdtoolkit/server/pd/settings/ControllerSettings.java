@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,8 @@ public final class ControllerSettings {
 
     static final String SECTION = "controller";
 
+    private static final int ATTEMPTS = 5;
+
     private final PdKv kv;
 
     public ControllerSettings(PdKv kv) {
@@ -37,7 +41,7 @@ public final class ControllerSettings {
 
     /** Those of a new cluster, in the form of {@link JsonTree}. */
     public static Map<String, Object> standard() {
-        return ConfigView.section(ConfigDocument.of(Records.NONE), SECTION);
+        return ConfigView.section(ConfigDocument.EMPTY, SECTION);
     }
 
     /** As they are now. */
@@ -49,9 +53,8 @@ public final class ControllerSettings {
         return kv.read(Op.Range.of(KEY)).thenApply(found -> found.first());
     }
 
-    private static ConfigDocument document(KeyValue pair) {
-        ConfigDocument none = ConfigDocument.of(Records.NONE);
-        return pair == null ? none : none.with(JsonTree.parse(pair.value()), SECTION);
+    static ConfigDocument document(KeyValue pair) {
+        return pair == null ? ConfigDocument.EMPTY : ConfigDocument.ofSection(SECTION, pair.value());
     }
 
     /**
@@ -73,14 +76,30 @@ public final class ControllerSettings {
 
     /** Changes settings, each by its own name alone. */
     public CompletableFuture<Void> set(Map<String, Object> values) {
-        return stored().thenCompose(
-                        pair -> {
-                            ConfigDocument document = document(pair);
-                            for (Map.Entry<String, Object> one : values.entrySet()) {
-                                document = ConfigEdit.set(document, path(one), one.getValue());
-                            }
-                            return write(pair, ConfigView.section(document, SECTION));
-                        });
+        return set(values, ATTEMPTS);
+    }
+
+    /**
+     * Validates what {@link #set} would store.
+     *
+     * @throws Refusal if a name is unknown or a value is out of range
+     * @throws BadValue if a value has the wrong type
+     */
+    static void check(Map<String, Object> values) {
+        edited(ConfigDocument.EMPTY, values);
+    }
+
+    private static ConfigDocument edited(ConfigDocument from, Map<String, Object> values) {
+        ConfigDocument document = from;
+        for (Map.Entry<String, Object> one : values.entrySet()) {
+            document = ConfigEdit.set(document, path(one), one.getValue());
+        }
+        return document;
+    }
+
+    /** Returns the record that holds the controller section of a document. */
+    static Bytes encode(ConfigDocument document) {
+        return JsonTree.encode(ConfigView.section(document, SECTION));
     }
 
     private static List<String> path(Map.Entry<String, Object> one) {
@@ -91,18 +110,26 @@ public final class ControllerSettings {
         return ConfigItems.below(SECTION, path);
     }
 
-    private CompletableFuture<Void> write(KeyValue seen, Map<String, Object> settings) {
+    private CompletableFuture<Void> set(Map<String, Object> values, int attempts) {
+        if (attempts == 0) {
+            return CompletableFuture.failedFuture(
+                    new PlacementException(
+                            PlacementError.TXN_CONFLICT,
+                            "the controller settings are being changed concurrently; retry"));
+        }
+        return stored().thenCompose(pair -> write(pair, edited(document(pair), values)))
+                .thenCompose(
+                        result ->
+                                result.succeeded()
+                                        ? CompletableFuture.completedFuture(null)
+                                        : set(values, attempts - 1));
+    }
+
+    private CompletableFuture<OpResult.Txn> write(KeyValue seen, ConfigDocument document) {
         long revision = seen == null ? 0 : seen.modRevision();
         return kv.write(
-                        Op.Txn.when(
-                                List.of(Compare.modRevision(KEY, revision)),
-                                List.of(Op.Put.of(KEY, JsonTree.encode(settings)))))
-                .thenAccept(
-                        result -> {
-                            if (!result.succeeded()) {
-                                throw new PlacementException(
-                                        PlacementError.TXN_CONFLICT, "others change them too");
-                            }
-                        });
+                Op.Txn.when(
+                        List.of(Compare.modRevision(KEY, revision)),
+                        List.of(Op.Put.of(KEY, encode(document)))));
     }
 }

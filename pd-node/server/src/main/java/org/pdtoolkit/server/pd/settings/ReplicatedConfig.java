@@ -62,8 +62,7 @@ public final class ReplicatedConfig {
     }
 
     private static ConfigDocument document(KeyValue pair) {
-        return ConfigDocument.of(
-                pair == null ? Records.NONE : Records.of(Map.of(Records.CONFIG, pair.value())));
+        return ConfigDocument.of(pair == null ? null : pair.value());
     }
 
     /**
@@ -97,13 +96,10 @@ public final class ReplicatedConfig {
         if (after == before) {
             return Change.none(null);
         }
-        ConfigChecks.check(before, after);
+        ConfigChecks.checkRequest(before, after);
         Change.Writes writes = new Change.Writes().put(Records.CONFIG, after.encode());
         Settings old = before.settings();
         Settings next = after.settings();
-        if (next.count(Setting.MAX_REPLICAS) <= 0) {
-            throw new RuleRefused(RuleRefused.Kind.CONTENT, "invalid count 0");
-        }
         if (old.on(Setting.ENABLE_PLACEMENT_RULES) && !next.on(Setting.ENABLE_PLACEMENT_RULES)) {
             refuseForTiflash(state);
         } else if (next.on(Setting.ENABLE_PLACEMENT_RULES)) {
@@ -168,7 +164,7 @@ public final class ReplicatedConfig {
                             if (after == before) {
                                 return CompletableFuture.completedFuture(true);
                             }
-                            ConfigChecks.check(before, after);
+                            ConfigChecks.checkRequest(before, after);
                             if (attempts == 0 || ConfigEdit.changed(before, after, "replication")) {
                                 throw reason;
                             }

@@ -1,5 +1,12 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.pd.cluster.SalvagedJson;
+import org.pdtoolkit.server.pd.cluster.SettingForm;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
+import java.util.regex.Pattern;
+import java.math.BigInteger;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +39,13 @@ public final class TemporarySettings implements RecordReader {
     private static final String PATH = "config_ttl";
     private static final String VALUE = "value";
     private static final String UNTIL = "until";
+    private static final Pattern NUMBER =
+            Pattern.compile("\\d{1,19}(\\.\\d{0,30})?([eE]\\+?\\d{1,2})?");
     private static final List<String> YES = List.of("1", "t", "T", "true", "TRUE", "True");
     private static final List<String> NO = List.of("0", "f", "F", "false", "FALSE", "False");
+
+    /** PD keeps these settings under an etcd lease, which has this upper bound. */
+    private static final ValueRange SECONDS = ValueRange.whole(0, 9_000_000_000L);
 
     private static final Set<Setting> SUPPORTED =
             Set.of(
@@ -97,9 +109,10 @@ public final class TemporarySettings implements RecordReader {
      *
      * @param values by path
      * @param seconds 0: they end now
-     * @throws Refusal a setting cannot be set for a time
+     * @throws Refusal if a setting cannot be set for a time, or a value is out of range
      */
     Change<Void> set(Records records, Map<?, ?> values, long seconds) {
+        SECONDS.check("ttlSecond", seconds);
         Map<String, Map<?, ?>> stored = stored(records);
         for (Map.Entry<?, ?> given : values.entrySet()) {
             String path = (String) given.getKey();
@@ -107,11 +120,11 @@ public final class TemporarySettings implements RecordReader {
             if (setting == null) {
                 throw new Refusal(ConfigErrors.TEMPORARY_UNSUPPORTED, path);
             }
-            if (seconds <= 0) {
+            if (seconds == 0) {
                 stored.remove(path);
             } else {
                 Map<String, Object> entry = new LinkedHashMap<>();
-                entry.put(VALUE, String.valueOf(given.getValue()));
+                entry.put(VALUE, checked(setting, given.getValue()));
                 entry.put(UNTIL, unixMillis.getAsLong() + seconds * 1_000);
                 stored.put(path, entry);
             }
@@ -143,8 +156,13 @@ public final class TemporarySettings implements RecordReader {
     private static Map<String, Map<?, ?>> stored(Records records) {
         Map<String, Map<?, ?>> entries = new TreeMap<>();
         Bytes record = records.get(PATH);
-        if (record != null && JsonTree.parse(record) instanceof Map<?, ?> all) {
-            all.forEach((path, entry) -> entries.put((String) path, (Map<?, ?>) entry));
+        if (record != null && SalvagedJson.parse(record).value() instanceof Map<?, ?> all) {
+            all.forEach(
+                    (path, entry) -> {
+                        if (entry instanceof Map<?, ?> fields) {
+                            entries.put((String) path, fields);
+                        }
+                    });
         }
         return entries;
     }
@@ -153,18 +171,34 @@ public final class TemporarySettings implements RecordReader {
         return entry.get(UNTIL) instanceof Long until ? until : 0;
     }
 
+    /** Returns the value as it is stored: a string, as in PD. */
+    private static String checked(Setting setting, Object json) {
+        Object value = parsed(setting, json);
+        ConfigTable.row(setting.path()).range().check(setting.path(), value);
+        return value.toString();
+    }
+
+    /** A stored value that is invalid is skipped, so the permanent value stays in effect. */
+    private static Optional<Object> value(Setting setting, Object stored) {
+        return Optional.ofNullable(parsed(setting, stored))
+                .filter(ConfigTable.row(setting.path()).range()::contains)
+                .map(json -> SettingForm.ofJson(setting, json));
+    }
+
     /**
-     * Of a number its whole part counts. What is of another kind is taken, and the lasting value
-     * goes on to hold.
+     * Converts the spellings that PD accepts here to the setting's own form: numbers and booleans
+     * may be quoted, and a fraction is dropped. Anything else is returned unchanged.
      */
-    private static Optional<Object> value(Setting setting, Object text) {
-        String word = String.valueOf(text);
+    private static Object parsed(Setting setting, Object json) {
+        String word = String.valueOf(json);
         if (setting.kind() == Setting.Kind.SWITCH) {
             boolean on = YES.contains(word);
-            return on || NO.contains(word) ? Optional.of(on) : Optional.empty();
+            return on || NO.contains(word) ? String.valueOf(on) : json;
         }
-        return word.matches("\\d{1,18}(\\.\\d*)?")
-                ? Optional.of(Long.valueOf(word.replaceFirst("\\..*", "")))
-                : Optional.empty();
+        if (!NUMBER.matcher(word).matches()) {
+            return json;
+        }
+        BigInteger whole = new BigDecimal(word).toBigInteger();
+        return whole.bitLength() < Long.SIZE ? (Object) whole.longValue() : json;
     }
 }

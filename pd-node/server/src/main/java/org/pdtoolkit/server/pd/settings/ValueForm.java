@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ enum ValueForm {
     /** One text with commas between the words. */
     WORDS(""),
     STRINGS("[]string"),
+    LABELS("[]config.StoreLabel"),
     TEXTS("map[string]string"),
     /** Limits of single stores, by their ids. */
     LIMITS("map[uint64]config.StoreLimitConfig"),
@@ -68,7 +70,7 @@ enum ValueForm {
             case STRING -> json instanceof String ? json : unfit(json, field);
             case TIME -> time(json);
             case WORDS -> text(json);
-            case STRINGS, SCHEDULERS -> json instanceof List<?> ? list(json) : unfit(json, field);
+            case STRINGS, LABELS, SCHEDULERS -> json instanceof List<?> ? list(json) : unfit(json, field);
             case TEXTS -> texts(json, field, old);
             case LIMITS -> limits(json, field, old);
         };
@@ -97,7 +99,9 @@ enum ValueForm {
 
     private Object whole(Object json, String field, long min) {
         Object number = json;
-        if (json instanceof BigDecimal decimal && decimal.stripTrailingZeros().scale() <= 0) {
+        if (json instanceof BigDecimal decimal
+                && Math.abs(decimal.doubleValue()) <= Long.MAX_VALUE
+                && decimal.stripTrailingZeros().scale() <= 0) {
             BigInteger exact = decimal.toBigInteger();
             number = exact.bitLength() < Long.SIZE ? (Object) exact.longValue() : exact;
         }
@@ -140,7 +144,7 @@ enum ValueForm {
             throw new BadValue(e.getMessage(), false);
         }
         if (nanos < 0) {
-            // PD takes it, and ends when a timer gets it.
+            // PD accepts it, and exits when a timer gets it.
             throw new BadValue("time: invalid duration \"" + text + "\"", false);
         }
         return GoTime.ofNanos(nanos);
@@ -182,7 +186,7 @@ enum ValueForm {
         stores.forEach(
                 (id, limit) -> {
                     if ((limit != null && !(limit instanceof Map<?, ?>))
-                            || !((String) id).matches("\\d{1,19}")) {
+                            || !((String) id).matches("\\d{1,20}")) {
                         unfit(limit, field);
                         return;
                     }

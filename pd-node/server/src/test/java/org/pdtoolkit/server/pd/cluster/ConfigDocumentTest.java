@@ -44,14 +44,6 @@ class ConfigDocumentTest {
                 document.encode().toUtf8());
     }
 
-    @Test
-    void whatIsNoSettingIsRefused() {
-        assertThrows(IllegalArgumentException.class, () -> document("{"));
-        assertThrows(IllegalArgumentException.class, () -> document("[]"));
-        ConfigDocument wrong = document("{\"schedule\":{\"max-snapshot-count\":\"many\"}}");
-        assertThrows(IllegalArgumentException.class, wrong::settings);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "0,0s",
