@@ -1,10 +1,10 @@
 package org.pdtoolkit.server;
 
+import org.pdtoolkit.server.pd.settings.FileSettings;
 import java.util.List;
 import java.util.Map;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.observe.Logging;
@@ -29,7 +29,7 @@ final class Reloading implements Runnable {
 
     @Override
     public void run() {
-        LoadResult result = ConfigLoader.load(args, environment);
+        LoadResult result = FileSettings.load(args, environment);
         if (!(result instanceof LoadResult.Start read)) {
             String problems = result instanceof LoadResult.Exit exit ? exit.stderrText() : "";
             LOG.error("configuration not reloaded, the old one holds: {}", problems.strip());

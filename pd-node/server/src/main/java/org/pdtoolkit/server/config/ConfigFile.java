@@ -15,12 +15,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads a TOML or YAML file into dotted keys and their texts; the texts are judged later, all at
+ * Reads a TOML or YAML file into dotted keys and their values, which are validated later, all at
  * once. PD's files are TOML, etcd's are YAML.
  */
 final class ConfigFile {
     /** A file of this size is no configuration; do not read it into memory. */
     static final long FILE_BYTES_MAX = 1 << 20;
+
+    /** No setting nests deeper. */
+    private static final int VALUE_DEPTH_MAX = 4;
 
     private ConfigFile() {}
 
@@ -29,7 +32,7 @@ final class ConfigFile {
      *
      * @throws ConfigValueException if the file cannot be read or is neither; the message names it
      */
-    static Map<String, String> read(Path file) throws ConfigValueException {
+    static Map<String, JsonNode> read(Path file) throws ConfigValueException {
         JsonNode root;
         try {
             if (!Files.isRegularFile(file)) {
@@ -55,7 +58,7 @@ final class ConfigFile {
         } catch (IOException e) {
             throw new ConfigValueException("configuration file " + file + " cannot be read: " + e);
         }
-        Map<String, String> values = new LinkedHashMap<>();
+        Map<String, JsonNode> values = new LinkedHashMap<>();
         flatten("", root, values);
         return values;
     }
@@ -65,19 +68,53 @@ final class ConfigFile {
         return file.toString().toLowerCase(Locale.ROOT).matches(".*\\.(ya?ml|json)");
     }
 
-    private static void flatten(String prefix, JsonNode node, Map<String, String> values) {
+    private static void flatten(String prefix, JsonNode node, Map<String, JsonNode> values) {
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             String key = prefix.isEmpty() ? field.getKey() : prefix + "." + field.getKey();
             JsonNode value = field.getValue();
             if (value.isObject()) {
                 flatten(key, value, values);
             } else {
-                values.put(key, text(value));
+                values.put(key, value);
             }
         }
     }
 
-    private static String text(JsonNode value) {
+    /** Returns a value as Long, BigDecimal, Boolean, String, List, Map or null. */
+    static Object plain(JsonNode value) {
+        return plain(value, VALUE_DEPTH_MAX);
+    }
+
+    private static Object plain(JsonNode value, int depthLeft) {
+        if (value.isNull()) {
+            return null;
+        }
+        if (value.isBoolean()) {
+            return value.booleanValue();
+        }
+        if (value.isNumber() && Double.isFinite(value.doubleValue())) {
+            return value.isIntegralNumber() && value.canConvertToLong()
+                    ? (Object) value.longValue()
+                    : value.decimalValue();
+        }
+        if (value.isValueNode() || depthLeft == 0) {
+            return value.asText();
+        }
+        if (value.isArray()) {
+            List<Object> items = new ArrayList<>();
+            value.forEach(item -> items.add(plain(item, depthLeft - 1)));
+            return items;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        value.properties()
+                .forEach(
+                        field ->
+                                fields.put(field.getKey(), plain(field.getValue(), depthLeft - 1)));
+        return fields;
+    }
+
+    /** Returns a value as it would be written in a flag. */
+    static String text(JsonNode value) {
         if (value.isNull()) {
             return "";
         }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.config;
 
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.StorageFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -37,10 +39,23 @@ public final class ConfigLoader {
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
 
+    /** Validates the replicated settings in the file, whose rules this package does not know. */
+    public interface ClusterSettingsCheck {
+        /**
+         * @param keys see {@link NodeConfig#clusterSettings}
+         */
+        void check(Map<String, Object> keys, List<String> problems, List<String> warnings);
+    }
+
     private ConfigLoader(ConfigSources sources) {
         this.sources = sources;
         problems.addAll(sources.problems());
         unsupported.addAll(sources.unsupported());
+    }
+
+    /** Loads the settings of the node; the replicated ones in the file are not checked. */
+    public static LoadResult load(String[] args, Map<String, String> environment) {
+        return load(args, environment, (keys, problems, warnings) -> {});
     }
 
     /**
@@ -50,7 +65,8 @@ public final class ConfigLoader {
      * @param environment usually {@link System#getenv()}
      * @return a node to start, or what to print before exiting
      */
-    public static LoadResult load(String[] args, Map<String, String> environment) {
+    public static LoadResult load(
+            String[] args, Map<String, String> environment, ClusterSettingsCheck check) {
         Flags flags = CommandLineReader.read(args);
         if (flags.help()) {
             return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.help(), "");
@@ -58,19 +74,22 @@ public final class ConfigLoader {
         if (flags.version()) {
             return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(), "");
         }
-        return new ConfigLoader(new ConfigSources(flags, environment)).resolve();
+        return new ConfigLoader(new ConfigSources(flags, environment)).resolve(check);
     }
 
-    private LoadResult resolve() {
+    private LoadResult resolve(ClusterSettingsCheck check) {
         ConfigSchema.rows().forEach(this::parse);
         derive();
-        NodeConfig config = new NodeConfig(values);
+        NodeConfig config = new NodeConfig(values, sources.clusterSettings());
         ConfigRules rules = new ConfigRules(config, given, broken, sources::origin);
         rules.check();
         problems.addAll(rules.problems());
         unsupported.addAll(rules.unsupported());
         List<String> warnings = new ArrayList<>(sources.warnings());
         warnings.addAll(rules.warnings());
+        if (!config.clusterSettings().isEmpty()) {
+            checkClusterSettings(config, check, warnings);
+        }
         if (!problems.isEmpty() || !unsupported.isEmpty()) {
             return refusal();
         }
@@ -81,6 +100,37 @@ public final class ConfigLoader {
             return new LoadResult.Exit(LoadResult.EXIT_OK, found + "\n", "");
         }
         return new LoadResult.Start(config, warnings);
+    }
+
+    /** A member that has data must still start: its cluster may never read these values. */
+    private void checkClusterSettings(
+            NodeConfig config, ClusterSettingsCheck check, List<String> warnings) {
+        String file = config.find(ConfigSchema.CONFIG).orElseThrow() + ": ";
+        if (config.etcdOnly()) {
+            warnings.add(file + "the settings of a PD cluster have no effect with etcd-only");
+            return;
+        }
+        List<String> invalid = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        check.check(config.clusterSettings(), invalid, notes);
+        notes.forEach(note -> warnings.add(file + note));
+        boolean hasData = hasData(config.dataDir());
+        for (String problem : invalid) {
+            if (hasData && !config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
+                warnings.add(file + problem + "; ignored, the data directory already holds data");
+            } else {
+                problems.add(file + problem);
+            }
+        }
+    }
+
+    private static boolean hasData(Path dataDir) {
+        try {
+            return StorageFormat.of(dataDir).isPresent();
+        } catch (IOException | StorageException e) {
+            // The storage backend reports what is wrong with the directory.
+            return true;
+        }
     }
 
     private <T> void parse(ConfigKey<T> row) {
@@ -138,7 +188,7 @@ public final class ConfigLoader {
         if (ConfigRules.DISCOVERIES.stream().anyMatch(given::contains)) {
             return;
         }
-        NodeConfig soFar = new NodeConfig(values);
+        NodeConfig soFar = new NodeConfig(values, Map.of());
         values.computeIfAbsent(
                 ConfigSchema.INITIAL_CLUSTER,
                 row ->

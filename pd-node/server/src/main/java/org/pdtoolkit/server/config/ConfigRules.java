@@ -350,11 +350,6 @@ final class ConfigRules {
                 warnings.add(problem + "; ignored, " + config.dataDir() + " already holds data");
             }
         }
-        if (config.forceNewCluster()) {
-            warnings.add(
-                    "force-new-cluster: to be used once; left on, each start removes the members"
-                            + " added since");
-        }
     }
 
     private static boolean isAbsentOrEmpty(Path directory) {

@@ -124,8 +124,12 @@ public final class ConfigSchema {
             key("force-new-cluster", ConfigType.bool(), Group.CLUSTER)
                     .defaults("false")
                     .doc(
-                            "Go on as the only member with the data of a cluster that lost its"
-                                    + " quorum for good. To be used once.")
+                            "Continue as the only member with the data of a cluster "
+                                    + "that has lost its quorum for good, and skip 1,000,000,000 "
+                                    + "ids, which the lost members may have allocated. It acts "
+                                    + "once: the file force-new-cluster.done in the data "
+                                    + "directory makes later starts ignore it, until the member "
+                                    + "is started without it or that file is deleted.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> STRICT_RECONFIG_CHECK =
@@ -544,6 +548,15 @@ public final class ConfigSchema {
                     .inFile("log.format")
                     .defaults("text")
                     .doc("text (console means the same) writes key=value, json an object a line.")
+                    .into(LIST::add);
+
+    static final ConfigKey<String> REDACT_INFO_LOG =
+            key("redact-info-log", ConfigType.choice("false", "true", "marker"), Group.LOG)
+                    .inFile("security.redact-info-log")
+                    .defaults("false")
+                    .doc(
+                            "Hide user data, such as region keys, in the log: true writes ?, marker"
+                                    + " encloses the data in angle quotation marks.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_SIZE =

@@ -34,6 +34,7 @@ final class ConfigSources {
     /** How the winning layer spells the row, for messages. */
     private final Map<ConfigKey<?>, String> origins = new LinkedHashMap<>();
 
+    private final Map<String, Object> clusterSettings = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -47,6 +48,11 @@ final class ConfigSources {
         foreign.putAll(flags.foreign());
         text(ConfigSchema.CONFIG).ifPresent(name -> addFile(name, foreign));
         originalFlags(foreign);
+    }
+
+    /** See {@link NodeConfig#clusterSettings}. */
+    Map<String, Object> clusterSettings() {
+        return clusterSettings;
     }
 
     List<String> problems() {
@@ -188,11 +194,19 @@ final class ConfigSources {
      * @param foreign gets flags of etcd that have no row, unless it has them already
      */
     private void addFile(String name, Map<String, String> foreign) {
-        Map<String, String> content;
+        Map<String, String> content = new LinkedHashMap<>();
         boolean etcds;
         try {
             Path file = ConfigSchema.CONFIG.parse(name);
-            content = ConfigFile.read(file);
+            ConfigFile.read(file)
+                    .forEach(
+                            (key, value) -> {
+                                if (ForeignKeys.isClusterSetting(key)) {
+                                    clusterSettings.put(key, ConfigFile.plain(value));
+                                } else {
+                                    content.put(key, ConfigFile.text(value));
+                                }
+                            });
             etcds = ConfigFile.isYaml(file);
         } catch (ConfigValueException e) {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());

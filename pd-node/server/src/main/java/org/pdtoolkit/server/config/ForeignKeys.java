@@ -127,15 +127,13 @@ final class ForeignKeys {
             Map.ofEntries(
                     Map.entry(
                             "",
-                            "cluster-version enable-dashboard enable-dynamic-config"
+                            "enable-dashboard enable-dynamic-config"
                                     + " enable-grpc-gateway"
                                     + " max-concurrent-tso-proxy-streamings namespace-classifier"
                                     + " tso-proxy-recv-from-client-timeout"),
                     Map.entry("labels", "*"),
-                    Map.entry("label-property", "*"),
                     Map.entry("schedulers-payload", "*"),
                     Map.entry("metering", "*"),
-                    Map.entry("controller", "*"),
                     Map.entry("metric", "job interval"),
                     Map.entry(
                             "log",
@@ -147,76 +145,36 @@ final class ForeignKeys {
                             "log.file",
                             "log-rotate compression is-buffered buffer-size"
                                     + " buffer-flush-interval"),
-                    Map.entry("security", "redact-info-log ssl-ca ssl-cert ssl-key"),
+                    Map.entry("security", "ssl-ca ssl-cert ssl-key"),
                     Map.entry("security.encryption", "data-key-rotation-period"),
                     Map.entry("security.encryption.master-key", "*"),
-                    Map.entry(
-                            "pd-server",
-                            "use-region-storage max-gap-reset-ts key-type runtime-services"
-                                    + " metric-storage dashboard-address flow-round-by-digit"
-                                    + " trace-region-flow min-resolved-ts-persistence-interval"
-                                    + " server-memory-limit server-memory-limit-gc-trigger"
-                                    + " enable-gogc-tuner gc-tuner-threshold"
-                                    + " block-safe-point-v1"),
+                    Map.entry("pd-server", "trace-region-flow"),
                     Map.entry(
                             "schedule",
-                            "max-snapshot-count max-pending-peer-count max-merge-region-size"
-                                    + " max-merge-region-keys split-merge-interval"
-                                    + " switch-witness-interval enable-one-way-merge"
-                                    + " enable-cross-table-merge patrol-region-interval"
-                                    + " max-store-down-time max-store-preparing-time"
-                                    + " leader-schedule-limit leader-schedule-policy"
-                                    + " leader-schedule-strategy region-schedule-limit"
-                                    + " witness-schedule-limit replica-schedule-limit"
-                                    + " merge-schedule-limit hot-region-schedule-limit"
-                                    + " affinity-schedule-limit split-scatter-schedule-limit"
-                                    + " hot-region-cache-hits-threshold store-balance-rate"
-                                    + " default-store-limit store-limit store-limit-mode"
-                                    + " tolerant-size-ratio low-space-ratio high-space-ratio"
-                                    + " region-score-formula-version scheduler-max-waiting-operator"
-                                    + " disable-raft-learner disable-remove-down-replica"
-                                    + " disable-replace-offline-replica disable-make-up-replica"
-                                    + " disable-remove-extra-replica disable-location-replacement"
-                                    + " disable-namespace-relocation"
-                                    + " enable-remove-down-replica enable-replace-offline-replica"
-                                    + " enable-make-up-replica enable-remove-extra-replica"
-                                    + " enable-location-replacement enable-debug-metrics"
-                                    + " enable-joint-consensus enable-tikv-split-region"
-                                    + " enable-heartbeat-breakdown-metrics"
-                                    + " enable-heartbeat-concurrent-runner schedulers"
-                                    + " hot-regions-write-interval hot-regions-reserved-days"
-                                    + " max-movable-hot-peer-size enable-diagnostic enable-witness"
-                                    + " slow-store-evicting-affected-store-ratio-threshold"
-                                    + " store-limit-version halt-scheduling"
-                                    + " patrol-region-worker-count max-affinity-merge-region-size"),
-                    Map.entry("schedule.store-limit", "*"),
-                    Map.entry("schedule.default-store-limit", "add-peer remove-peer"),
-                    Map.entry(
-                            "replication",
-                            "max-replicas location-labels strictly-match-label"
-                                    + " enable-placement-rules enable-placement-rules-cache"
-                                    + " isolation-level"),
-                    Map.entry("replication-mode", "replication-mode"),
+                            "leader-schedule-strategy store-limit-mode disable-raft-learner"
+                                    + " disable-namespace-relocation"),
                     Map.entry(
                             "replication-mode.dr-auto-sync",
-                            "label-key primary dr primary-replicas dr-replicas wait-store-timeout"
-                                    + " wait-recover-timeout wait-sync-timeout wait-async-timeout"
-                                    + " pause-region-split"),
+                            "wait-sync-timeout wait-async-timeout"),
                     Map.entry(
                             "dashboard",
                             "tidb-cacert-path tidb-cert-path tidb-key-path public-path-prefix"
                                     + " temp-dir internal-proxy enable-telemetry"
                                     + " enable-experimental disable-custom-prom-addr"),
-                    Map.entry(
-                            "keyspace",
-                            "pre-alloc wait-region-split wait-region-split-timeout"
-                                    + " check-region-split-interval meta-service-groups"
-                                    + " disable-raw-kv-region-split"),
-                    Map.entry("keyspace.meta-service-groups", "*"),
-                    Map.entry(
-                            "micro-service",
-                            "enable-scheduling-fallback enable-tso-dynamic-switching"
-                                    + " enable-resource-manager-fallback"));
+                    Map.entry("keyspace", "disable-raw-kv-region-split"));
+
+    /** Tables and top-level keys of pd-server's file that hold replicated settings. */
+    private static final Set<String> CLUSTER_SETTINGS =
+            Set.of(
+                    "schedule",
+                    "replication",
+                    "replication-mode",
+                    "label-property",
+                    "keyspace",
+                    "controller",
+                    "pd-server",
+                    "micro-service",
+                    "cluster-version");
 
     private ForeignKeys() {}
 
@@ -247,6 +205,11 @@ final class ForeignKeys {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a dotted key is meant as a replicated setting, known or not. */
+    static boolean isClusterSetting(String dotted) {
+        return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && ofFileKey(dotted).isEmpty();
     }
 
     /** Whether the value leaves a {@link Effect#REFUSED} key switched off. */

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.config;
 
+import java.util.Collections;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class NodeConfig {
     private static final int BCRYPT_COST = 10;
 
     private final Map<ConfigKey<?>, Object> values;
+    private final Map<String, Object> clusterSettings;
 
     /**
      * Files of the TLS set-up, PEM each.
@@ -85,8 +87,17 @@ public final class NodeConfig {
             Duration read) {}
 
     /** Takes values as parsed by their rows; the loader is the only caller. */
-    NodeConfig(Map<ConfigKey<?>, Object> values) {
+    NodeConfig(Map<ConfigKey<?>, Object> values, Map<String, Object> clusterSettings) {
         this.values = new LinkedHashMap<>(values);
+        this.clusterSettings = Collections.unmodifiableMap(new LinkedHashMap<>(clusterSettings));
+    }
+
+    /**
+     * Returns the replicated settings in the file by dotted key, such as {@code
+     * replication.max-replicas}. Values have the file's types and are not validated here.
+     */
+    public Map<String, Object> clusterSettings() {
+        return clusterSettings;
     }
 
     /** The value of any row; empty if it is unset and has no default. */
@@ -433,6 +444,11 @@ public final class NodeConfig {
     /** {@code text} or {@code json}. */
     public String logFormat() {
         return get(ConfigSchema.LOG_FORMAT).equals("json") ? "json" : "text";
+    }
+
+    /** How user data is logged: {@code false}, {@code true} or {@code marker}. */
+    public String redactInfoLog() {
+        return get(ConfigSchema.REDACT_INFO_LOG);
     }
 
     /** Size in bytes at which a new log file is begun. */

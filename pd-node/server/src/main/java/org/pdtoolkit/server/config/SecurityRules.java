@@ -141,6 +141,7 @@ final class SecurityRules {
     private void strictness() {
         exclusive(TlsKeys.CLIENT_CERT_ALLOWED_CN, TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME);
         exclusive(TlsKeys.PEER_CERT_ALLOWED_CN, TlsKeys.PEER_CERT_ALLOWED_HOSTNAME);
+        exclusive(TlsKeys.CERT_ALLOWED_CN, TlsKeys.PEER_CERT_ALLOWED_HOSTNAME);
         List<String> protocols = TlsSettings.protocols(config);
         if (protocols.isEmpty()) {
             problems.add(
@@ -169,6 +170,7 @@ final class SecurityRules {
         }
         for (ConfigKey<?> row :
                 List.of(
+                        TlsKeys.CERT_ALLOWED_CN,
                         TlsKeys.PEER_CERT_ALLOWED_CN,
                         TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.PEER_CRL_FILE)) {

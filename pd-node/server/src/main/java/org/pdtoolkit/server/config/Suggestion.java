@@ -4,14 +4,14 @@ import java.util.Collection;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
 /** Finds the known word that an unknown one was probably meant to be. */
-final class Suggestion {
+public final class Suggestion {
     private Suggestion() {}
 
     /**
      * A clause such as {@code ; did you mean "data-dir"?}, or nothing when no word is near: at most
      * a third of the letters, and never fewer than two, may differ.
      */
-    static String of(String unknown, Collection<String> known) {
+    public static String of(String unknown, Collection<String> known) {
         int limit = Math.max(2, unknown.length() / 3);
         LevenshteinDistance distance = new LevenshteinDistance(limit);
         String nearest = null;

@@ -12,10 +12,18 @@ import org.pdtoolkit.server.config.ConfigKey.Group;
 final class TlsKeys {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();
 
+    static final ConfigKey<List<String>> CERT_ALLOWED_CN =
+            key("cert-allowed-cn", ConfigType.words("NAME"), Group.SECURITY)
+                    .inFile("security.cert-allowed-cn")
+                    .doc(
+                            "Common names, one of which the certificates of the other members must"
+                                    + " have. With more than one name, those of clients too, as in"
+                                    + " PD. peer-cert-allowed-cn and client-cert-allowed-cn take"
+                                    + " precedence.")
+                    .into(LIST::add);
+
     static final ConfigKey<List<String>> PEER_CERT_ALLOWED_CN =
             key("peer-cert-allowed-cn", ConfigType.words("NAME"), Group.SECURITY)
-                    .alias("cert-allowed-cn")
-                    .inFile("security.cert-allowed-cn")
                     .doc(
                             "Common names, one of which the certificates of the other members must"
                                     + " have.")

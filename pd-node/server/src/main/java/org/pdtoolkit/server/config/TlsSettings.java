@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.config;
 
+import org.pdtoolkit.server.tls.CommonName;
+import java.util.ArrayList;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +21,7 @@ public final class TlsSettings {
                 config.security(),
                 rules(
                         config,
-                        TlsKeys.CLIENT_CERT_ALLOWED_CN,
+                        clientNames(config),
                         TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.CLIENT_CRL_FILE));
     }
@@ -35,14 +37,32 @@ public final class TlsSettings {
                 config.peerSecurity(),
                 rules(
                         config,
-                        TlsKeys.PEER_CERT_ALLOWED_CN,
+                        peerNames(config),
                         TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.PEER_CRL_FILE));
     }
 
     /** Common names that members' certificates may have; empty for any. */
     public static List<String> peerNames(NodeConfig config) {
-        return config.find(TlsKeys.PEER_CERT_ALLOWED_CN).orElse(List.of());
+        return config.find(TlsKeys.PEER_CERT_ALLOWED_CN)
+                .or(() -> config.find(TlsKeys.CERT_ALLOWED_CN))
+                .orElse(List.of());
+    }
+
+    /**
+     * PD applies {@code cert-allowed-cn} to clients only if it has more than one name. Members call
+     * each other's client ports with {@code cert}, whose name the list need not have if they show
+     * another certificate to peers.
+     */
+    private static List<String> clientNames(NodeConfig config) {
+        List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());
+        Optional<List<String>> own = config.find(TlsKeys.CLIENT_CERT_ALLOWED_CN);
+        if (own.isPresent() || shared.size() <= 1) {
+            return own.orElse(List.of());
+        }
+        List<String> names = new ArrayList<>(shared);
+        config.security().cert().flatMap(CommonName::ofFile).ifPresent(names::add);
+        return names;
     }
 
     private static Optional<TlsFiles> files(NodeConfig.Security files, TlsRules rules) {
@@ -58,13 +78,13 @@ public final class TlsSettings {
 
     private static TlsRules rules(
             NodeConfig config,
-            ConfigKey<List<String>> names,
+            List<String> names,
             ConfigKey<List<String>> hosts,
             ConfigKey<Path> revoked) {
         return new TlsRules(
                 protocols(config),
                 CipherSuites.usable(config.find(TlsKeys.CIPHER_SUITES).orElse(List.of())),
-                Set.copyOf(config.find(names).orElse(List.of())),
+                Set.copyOf(names),
                 Set.copyOf(config.find(hosts).orElse(List.of())),
                 config.find(revoked));
     }

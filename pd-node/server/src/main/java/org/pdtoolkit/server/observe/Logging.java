@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.observe;
 
+import org.pdtoolkit.server.work.Redaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,12 @@ public final class Logging {
      * @throws LogFileException if the log file cannot be written
      */
     public static void start(NodeConfig config) {
+        Redaction.use(
+                switch (config.redactInfoLog()) {
+                    case "true" -> Redaction.ON;
+                    case "marker" -> Redaction.MARKER;
+                    default -> Redaction.OFF;
+                });
         start(
                 new LogSettings(
                         Level.valueOf(config.logLevel()),

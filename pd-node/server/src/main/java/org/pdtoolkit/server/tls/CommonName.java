@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.tls;
 
+import java.util.Optional;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -23,6 +25,21 @@ public final class CommonName {
             return "";
         } catch (InvalidNameException e) {
             return "";
+        }
+    }
+
+    /**
+     * Returns the name in a PEM file's first certificate; empty if it has none or is unreadable.
+     */
+    public static Optional<String> ofFile(Path pem) {
+        try {
+            return PemFile.read(pem).certificates().stream()
+                    .findFirst()
+                    .map(CommonName::of)
+                    .filter(name -> !name.isEmpty());
+        } catch (TlsFileException e) {
+            // Reported where the file is loaded for TLS.
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.config;
 
+import org.pdtoolkit.server.pd.cluster.ValueRange;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,6 +157,7 @@ final class ManPages {
                 rows.forEach(page::key);
             }
         }
+        page.clusterSettings();
         page.section("PD-SERVER'S OTHER KEYS");
         page.text("Accepted without effect, with a warning:");
         ForeignKeys.pdTables()
@@ -175,6 +178,56 @@ final class ManPages {
         page.section("SEE ALSO");
         page.line(".BR pd-node (8)");
         return page.page.toString();
+    }
+
+    private void clusterSettings() {
+        section("CLUSTER SETTINGS");
+        text(
+                "The keys below are replicated. The file of the PD leader gives them their initial"
+                        + " values, including the default placement rule. Once the cluster is"
+                        + " bootstrapped, or a setting was changed with \\fBpdctl "
+                        + "config set\\fR, the"
+                        + " stored values win, and each start logs the keys whose value in the file"
+                        + " differs. [controller] is stored by the first leader. Give all members"
+                        + " the same values.");
+        text(
+                "The same ranges apply to the file and to the API. An invalid value fails"
+                        + " \\fB\\-\\-config\\-check\\fR and the first start; a member that already"
+                        + " has data logs a warning and starts. If a stored value is invalid, the"
+                        + " nearest valid value or the default applies and \\fBpdctl doctor\\fR"
+                        + " reports it until it is set again. If the stored record is damaged,"
+                        + " scheduling stops until max\\-replicas is set again.");
+        text(
+                escape(
+                        "As in PD, a file has [[schedule.schedulers]] with type, "
+                                + "args and disable for"
+                                + " schedulers-v2, and arrays for lists. store-balance-rate sets"
+                                + " default-store-limit, disable-X sets enable-X, and 0 means the"
+                                + " default for max-replicas, the two space ratios, "
+                                + "max-gap-reset-ts,"
+                                + " max-store-down-time and the intervals of [schedule]."));
+        text(
+                escape(
+                        "Stored and shown, but without effect: [micro-service]; in [pd-server]"
+                                + " use-region-storage, runtime-services, metric-storage,"
+                                + " dashboard-address, block-safe-point-v1 and the keys for Go's"
+                                + " garbage collector and memory limit; "
+                                + "enable-placement-rules-cache"
+                                + " and the two enable-heartbeat keys."));
+        for (ConfigTable.Row row : ConfigTable.rows()) {
+            if (row.path().matches("schedule\\.(disable-.*|store-balance-rate)")) {
+                continue;
+            }
+            boolean scalar =
+                    !(row.standard() == null
+                            || row.standard() instanceof List<?>
+                            || row.standard() instanceof Map<?, ?>);
+            String standard = scalar ? " Default: " + ValueRange.shown(row.standard()) + "." : "";
+            String sentences = "Takes " + row.range().description() + "." + standard;
+            item(
+                    "\\fB" + escape(row.path()),
+                    escape(row.type().equals("switch") ? sentences.replace("\"", "") : sentences));
+        }
     }
 
     /** A file with every key at its default, commented out. */
@@ -202,6 +255,9 @@ final class ManPages {
         }
         StringBuilder text = new StringBuilder();
         text.append("# Keys of pd-node with their defaults; see pd-node.conf(5).\n");
+        text.append(
+                "# PD's tables, such as [replication] and [schedule], may be added: they are\n");
+        text.append("# the initial settings of a new cluster.\n");
         tables.forEach(
                 (table, lines) -> {
                     text.append('\n').append(table.isEmpty() ? "" : "[" + table + "]\n");

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.config;
 
+import org.pdtoolkit.server.pd.settings.FileSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -122,14 +123,7 @@ class OriginalsTest {
                         "accepted without effect in this version:"
                                 + " max-concurrent-tso-proxy-streamings",
                         "[dashboard] accepted without effect in this version: enable-telemetry",
-                        "[label-property] accepted without effect in this version: reject-leader",
-                        "[metric] accepted without effect in this version: interval",
-                        "[replication] accepted without effect in this version: max-replicas,"
-                                + " location-labels",
-                        "[schedule] accepted without effect in this version:"
-                                + " max-merge-region-size, leader-schedule-limit,"
-                                + " region-schedule-limit, schedulers",
-                        "[security] accepted without effect in this version: redact-info-log"),
+                        "[metric] accepted without effect in this version: interval"),
                 start.warnings());
     }
 
@@ -140,7 +134,7 @@ class OriginalsTest {
 
         LoadResult.Exit exit =
                 assertInstanceOf(
-                        LoadResult.Exit.class, ConfigLoader.load(args(file.toString()), Map.of()));
+                        LoadResult.Exit.class, FileSettings.load(args(file.toString()), Map.of()));
 
         assertEquals(LoadResult.EXIT_NOT_SUPPORTED_YET, exit.code(), exit.stderrText());
     }
@@ -160,7 +154,7 @@ class OriginalsTest {
                     """)
     void refusesAFileThatItCannotUnderstand(String content, String because) throws IOException {
         Path file = Files.writeString(folder.resolve("pd.toml"), content.translateEscapes());
-        LoadResult result = ConfigLoader.load(args(file.toString()), Map.of());
+        LoadResult result = FileSettings.load(args(file.toString()), Map.of());
 
         if (because.equals("-")) {
             assertInstanceOf(LoadResult.Start.class, result);
@@ -186,7 +180,7 @@ class OriginalsTest {
         Path file = Files.writeString(folder.resolve("pd.toml"), content.translateEscapes());
         LoadResult.Start start =
                 assertInstanceOf(
-                        LoadResult.Start.class, ConfigLoader.load(args(file.toString()), Map.of()));
+                        LoadResult.Start.class, FileSettings.load(args(file.toString()), Map.of()));
         assertTrue(start.warnings().toString().contains(warning), start.warnings().toString());
     }
 
@@ -201,7 +195,7 @@ class OriginalsTest {
             LoadResult.Exit exit =
                     assertInstanceOf(
                             LoadResult.Exit.class,
-                            ConfigLoader.load(args(file.toString()), Map.of()));
+                            FileSettings.load(args(file.toString()), Map.of()));
             assertEquals(LoadResult.EXIT_USAGE, exit.code());
             assertTrue(exit.stderrText().contains(file.toString()), exit.stderrText());
         }
@@ -212,7 +206,7 @@ class OriginalsTest {
         Path file = Files.writeString(folder.resolve("pd.toml"), "log-level = \"error\"\n");
         LoadResult.Start start =
                 assertInstanceOf(
-                        LoadResult.Start.class, ConfigLoader.load(args(file.toString()), Map.of()));
+                        LoadResult.Start.class, FileSettings.load(args(file.toString()), Map.of()));
 
         assertEquals("error", start.config().logLevel());
     }
@@ -231,7 +225,7 @@ class OriginalsTest {
                         "ETCD_SERVICE_HOST", "10.0.0.1");
         LoadResult.Start start =
                 assertInstanceOf(
-                        LoadResult.Start.class, ConfigLoader.load(new String[0], environment));
+                        LoadResult.Start.class, FileSettings.load(new String[0], environment));
 
         assertEquals("m5", start.config().name());
         assertEquals(
@@ -246,7 +240,7 @@ class OriginalsTest {
         for (String flag : ForeignKeys.etcdFlags()) {
             for (String spelling : List.of("--" + flag, "--experimental-" + flag)) {
                 LoadResult result =
-                        ConfigLoader.load(
+                        FileSettings.load(
                                 new String[] {
                                     spelling + "=false", "--data-dir=" + folder.resolve("d")
                                 },
@@ -267,7 +261,7 @@ class OriginalsTest {
     }
 
     private static LoadResult.Start start(String... args) {
-        LoadResult result = ConfigLoader.load(args, Map.of());
+        LoadResult result = FileSettings.load(args, Map.of());
         if (result instanceof LoadResult.Exit exit) {
             throw new AssertionError(exit.stderrText());
         }

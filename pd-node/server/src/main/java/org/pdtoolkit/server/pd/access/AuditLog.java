@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.access;
 
+import org.pdtoolkit.server.work.Redaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class AuditLog {
      * @return completes, never exceptionally, when it is stored or given up
      */
     synchronized CompletableFuture<Void> append(Map<String, Object> record) {
-        LOG.info("audit: {}", JsonTree.encode(record).toUtf8());
+        LOG.info("audit: {}", JsonTree.encode(redacted(record)).toUtf8());
         if (!limiter.enter(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
@@ -107,11 +108,31 @@ public final class AuditLog {
                                     limiter.leave();
                                     if (failure != null || stored.isEmpty()) {
                                         missed.addAndGet(1 + append.missedBefore);
-                                        LOG.warn("audit: not stored: {}", record.get("target"));
+                                        LOG.warn(
+                                                "audit: not stored: {}",
+                                                Redaction.redact(record.get("target")));
                                     }
                                     return null;
                                 });
         return last.copy();
+    }
+
+    /** Returns the record for the log. Paths, bodies and results may contain region keys. */
+    private static Map<String, Object> redacted(Map<String, Object> record) {
+        if (!Redaction.isOn()) {
+            return record;
+        }
+        Map<String, Object> redacted = new LinkedHashMap<>(record);
+        for (String field : List.of("target", "body", "result", "changes")) {
+            redacted.computeIfPresent(
+                    field,
+                    (name, value) ->
+                            Redaction.redact(
+                                    value instanceof String
+                                            ? value
+                                            : JsonTree.encode(value).toUtf8()));
+        }
+        return redacted;
     }
 
     private final class Append {

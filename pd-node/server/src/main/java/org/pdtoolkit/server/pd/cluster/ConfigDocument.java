@@ -129,7 +129,8 @@ public final class ConfigDocument {
     /** Returns the value in effect: the one that is set, or else the default. */
     public Object value(Row row) {
         Object value = get(row.names());
-        boolean unset = value == null || (row.type().equals("schedulers") && List.of().equals(value));
+        boolean unset =
+                value == null || (row.type().equals("schedulers") && List.of().equals(value));
         return unset ? row.standard() : value;
     }
 
@@ -253,7 +254,9 @@ public final class ConfigDocument {
     public StoreLimit storeLimit(long storeId) {
         String id = Long.toUnsignedString(storeId);
         Object limit = ValueRange.nearestStoreLimit(id, stored(SCHEDULE, STORE_LIMIT, id));
-        return limit == null ? null : new StoreLimit(rate(limit, ADD_PEER), rate(limit, REMOVE_PEER));
+        return limit == null
+                ? null
+                : new StoreLimit(rate(limit, ADD_PEER), rate(limit, REMOVE_PEER));
     }
 
     private static double rate(Object limit, String name) {

@@ -7,12 +7,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.server.errors.Refusal;
@@ -87,7 +85,8 @@ public record ValueRange(
                             "groups",
                             map(
                                     "non-empty addresses by non-empty ids without a slash",
-                                    (id, addresses) -> isMetaServiceGroup(id, addresses) ? addresses : null)),
+                                    (id, addresses) ->
+                                            isMetaServiceGroup(id, addresses) ? addresses : null)),
                     Map.entry(
                             "store-limits",
                             map(
@@ -96,7 +95,8 @@ public record ValueRange(
                                     ValueRange::nearestStoreLimit)));
 
     /**
-     * Parses the range column of {@link ConfigTable}: {@code min..max}, {@code word|word} or a name.
+     * Parses the range column of {@link ConfigTable}: {@code min..max}, {@code word|word} or a
+     * name.
      *
      * @throws IllegalArgumentException if the column is none of these
      */
@@ -252,7 +252,8 @@ public record ValueRange(
                     Map<String, Object> kept = new LinkedHashMap<>();
                     all.forEach(
                             (key, item) ->
-                                    kept.compute((String) key, (id, none) -> nearest.apply(id, item)));
+                                    kept.compute(
+                                            (String) key, (id, none) -> nearest.apply(id, item)));
                     return kept;
                 };
         return new ValueRange(

@@ -13,7 +13,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.settings.BadValue;

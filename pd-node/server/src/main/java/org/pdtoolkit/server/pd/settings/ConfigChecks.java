@@ -4,17 +4,13 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.option.Setting;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
-import org.pdtoolkit.server.pd.cluster.LabelFormat;
 import org.pdtoolkit.wire.ConfigErrors;
 
 /**
- * Rules that involve more than one setting, with PD's messages. A rule is checked only if one of its
- * settings changed, so that an invalid stored value does not block other changes.
+ * Rules that involve more than one setting, with PD's messages. A rule is checked only if one of
+ * its settings changed, so that an invalid stored value does not block other changes.
  */
 final class ConfigChecks {
     /** Leaves room in the record for the limits of stores that join later. */
@@ -79,6 +75,7 @@ final class ConfigChecks {
 
     private static boolean changed(
             ConfigDocument before, ConfigDocument after, String section, String... names) {
-        return Arrays.stream(names).anyMatch(name -> ConfigEdit.changed(before, after, section, name));
+        return Arrays.stream(names)
+                .anyMatch(name -> ConfigEdit.changed(before, after, section, name));
     }
 }

@@ -1,7 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
 import org.pdtoolkit.server.pd.cluster.ConfigTable;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

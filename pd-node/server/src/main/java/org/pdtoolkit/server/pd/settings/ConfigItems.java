@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.StoreVersion;

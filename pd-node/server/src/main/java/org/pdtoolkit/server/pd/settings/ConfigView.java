@@ -1,9 +1,7 @@
 package org.pdtoolkit.server.pd.settings;
 
 import org.pdtoolkit.server.pd.cluster.ConfigTable;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;

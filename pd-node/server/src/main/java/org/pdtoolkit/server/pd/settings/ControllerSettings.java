@@ -12,7 +12,6 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.rest.JsonTree;
@@ -54,7 +53,9 @@ public final class ControllerSettings {
     }
 
     static ConfigDocument document(KeyValue pair) {
-        return pair == null ? ConfigDocument.EMPTY : ConfigDocument.ofSection(SECTION, pair.value());
+        return pair == null
+                ? ConfigDocument.EMPTY
+                : ConfigDocument.ofSection(SECTION, pair.value());
     }
 
     /**

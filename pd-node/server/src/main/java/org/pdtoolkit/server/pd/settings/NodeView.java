@@ -155,7 +155,11 @@ public final class NodeView {
         for (String name : List.of("SSLCABytes", "SSLCertBytes", "SSLKEYBytes")) {
             security.put(name, null);
         }
-        security.put("redact-info-log", false);
+        security.put(
+                "redact-info-log",
+                node.redactInfoLog().equals("marker")
+                        ? "MARKER"
+                        : Boolean.valueOf(node.redactInfoLog()));
         Map<String, Object> encryption = new LinkedHashMap<>();
         encryption.put("data-encryption-method", "plaintext");
         encryption.put("data-key-rotation-period", "168h0m0s");

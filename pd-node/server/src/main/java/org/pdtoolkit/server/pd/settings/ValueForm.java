@@ -70,7 +70,8 @@ enum ValueForm {
             case STRING -> json instanceof String ? json : unfit(json, field);
             case TIME -> time(json);
             case WORDS -> text(json);
-            case STRINGS, LABELS, SCHEDULERS -> json instanceof List<?> ? list(json) : unfit(json, field);
+            case STRINGS, LABELS, SCHEDULERS ->
+                    json instanceof List<?> ? list(json) : unfit(json, field);
             case TEXTS -> texts(json, field, old);
             case LIMITS -> limits(json, field, old);
         };
