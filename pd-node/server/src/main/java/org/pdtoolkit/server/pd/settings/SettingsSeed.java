@@ -130,7 +130,7 @@ public final class SettingsSeed implements Duty {
         }
         initial =
                 stored.isNew()
-                        ? file.document().with(null, ControllerSettings.SECTION)
+                        ? file.document().with((Object) null, ControllerSettings.SECTION)
                         : stored.document();
         Bytes record = initial.encode();
         if (!record.equals(stored.document().encode())) {
