@@ -186,9 +186,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private RaftLog openLog(AppliedState applied) {
-        if (options.forceNewCluster()) {
-            ForcedCluster.write(storage.log(), applied, identity.memberId());
-        }
+        ForcedCluster.onStart(options, storage.log(), applied, identity.memberId());
         return new RaftLog(storage.log(), applied);
     }
 

@@ -25,6 +25,19 @@ public final class StoredHistory {
         return StoreView.decode(record, false);
     }
 
+    /** Returns the value that a record puts; empty for a deletion. */
+    public static Bytes value(OrderedStore.Pair record) {
+        return StoreView.decode(record, true).value();
+    }
+
+    /** Returns the record of a put with another value. */
+    public static OrderedStore.Pair withValue(OrderedStore.Pair record, Bytes value) {
+        // The value is the last field of a record.
+        byte[] bytes = record.value().toArray();
+        Bytes head = Bytes.copyOf(bytes, 0, bytes.length - value(record).size());
+        return new OrderedStore.Pair(record.key(), head.concat(value));
+    }
+
     /**
      * A record of {@code HISTORY} that makes this the newest revision and changes nothing: the
      * deletion of the empty key, which no request can name.

@@ -1,5 +1,10 @@
 package org.pdtoolkit.member.start;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.pdtoolkit.storage.support.DurableFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,8 +31,18 @@ import org.pdtoolkit.storage.LogStore;
  *
  * <p>What the survivor has not heard of is lost. What it holds without knowing that it was
  * committed stays, since a client may have been told so.
+ *
+ * <p>The flag acts once. Whether the other members are lost or merely down cannot be seen from here,
+ * so a marker file records that it has acted, and a start without the flag deletes the marker.
  */
 public final class ForcedCluster {
+    /** Name of the marker file in the data directory. */
+    public static final String MARKER = "force-new-cluster.done";
+
+    private static final String MARKER_TEXT =
+            "force-new-cluster has acted on this data directory and is ignored while this file"
+                    + " exists.\nDelete it only if the cluster has lost its quorum for good again.\n";
+
     private static final Logger LOG = LogManager.getLogger(ForcedCluster.class);
     private static final EntryType[] TYPES = EntryType.values();
     private static final long READ_BYTES_MAX = 4 << 20;
@@ -35,9 +50,36 @@ public final class ForcedCluster {
     private ForcedCluster() {}
 
     /**
-     * @throws NodeStartException when this member was removed from the cluster
+     * Removes the other members if the flag is set and has not acted yet. Call at every start.
+     *
+     * @throws NodeStartException if this member was removed, or the marker cannot be changed
      */
-    public static void write(LogStore log, AppliedState applied, long self) {
+    public static void onStart(NodeOptions options, LogStore log, AppliedState applied, long self) {
+        Path marker = options.dataDir().resolve(MARKER);
+        try {
+            if (!options.forceNewCluster()) {
+                if (Files.deleteIfExists(marker)) {
+                    DurableFiles.syncDirectory(options.dataDir());
+                }
+            } else if (Files.exists(marker)) {
+                LOG.warn(
+                        "force-new-cluster is ignored because it has already acted on this data"
+                                + " directory; remove the setting. If the cluster has lost its"
+                                + " quorum for good again, delete {} and restart with it",
+                        marker);
+            } else {
+                // A crash in between repeats the removal, before any member can have joined.
+                removeOthers(log, applied, self);
+                DurableFiles.createDirectories(options.dataDir());
+                DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            throw new NodeStartException(
+                    "cannot update " + marker + ": " + e + "; check permissions and free space");
+        }
+    }
+
+    private static void removeOthers(LogStore log, AppliedState applied, long self) {
         Members members = new Members(ConfStateCodec.decode(applied.confState()));
         long next = applied.index() + 1;
         while (next <= log.lastIndex()) {
@@ -64,8 +106,8 @@ public final class ForcedCluster {
         long vote = term == log.hardState().term() ? log.hardState().vote() : 0;
         log.append(new HardState(term, vote, log.lastIndex() + records.size()), records);
         LOG.warn(
-                "force-new-cluster: this member goes on alone, {} others are removed. Use the flag"
-                        + " once: left on, it removes the members that you add now",
+                "force-new-cluster: removed {} other members; this member continues alone. Remove"
+                        + " the setting, then add new members",
                 members.all.size() - 1);
     }
 

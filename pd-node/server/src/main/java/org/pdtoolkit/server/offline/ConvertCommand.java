@@ -1,5 +1,8 @@
 package org.pdtoolkit.server.offline;
 
+import org.pdtoolkit.member.start.ForcedCluster;
+import java.nio.file.Files;
+import org.pdtoolkit.storage.support.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
@@ -64,6 +67,11 @@ final class ConvertCommand extends LongCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
+            // Without the marker, a force-new-cluster left in the configuration would act again.
+            Path marker = directory.resolve(ForcedCluster.MARKER);
+            if (Files.exists(marker)) {
+                DurableFiles.replace(output.resolve(ForcedCluster.MARKER), Files.readAllBytes(marker));
+            }
             streams()
                     .out()
                     .println(

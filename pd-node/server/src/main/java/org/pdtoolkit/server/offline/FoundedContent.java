@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.offline;
 
+import org.pdtoolkit.kv.KeyValue;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ final class FoundedContent implements ContentSink {
     private final ContentSink target;
     private final FoundedGroup group;
     private final long bump;
+    private final RestoreMargins margins;
 
     /** Pairs of {@code META} to be handed over in their place, instead of one of the same key. */
     private final TreeMap<Bytes, Bytes> own;
@@ -34,7 +36,8 @@ final class FoundedContent implements ContentSink {
     /**
      * @param bump how much newer the revision gets, with all history compacted; 0 for neither
      */
-    FoundedContent(ContentSink target, FoundedGroup group, long bump) {
+    FoundedContent(ContentSink target, FoundedGroup group, long bump, RestoreMargins margins) {
+        this.margins = margins;
         this.target = target;
         this.group = group;
         this.bump = bump;
@@ -67,7 +70,10 @@ final class FoundedContent implements ContentSink {
         }
         last = space;
         if (space == Space.HISTORY) {
-            revision = StoredHistory.change(pair).modRevision();
+            KeyValue change = StoredHistory.change(pair);
+            revision = change.modRevision();
+            target.pair(space, margins.apply(change.key(), pair));
+            return;
         } else if (FoundedGroup.isMembership(space, pair.key())) {
             return;
         } else if (space == Space.META) {

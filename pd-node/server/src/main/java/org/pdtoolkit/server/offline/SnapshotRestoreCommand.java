@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.offline;
 
+import org.pdtoolkit.placement.PdRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Builds the data dir of one member of a new cluster that begins with the keys, leases,"
                     + " users, roles and alarms of a snapshot. It appears when it is complete and"
                     + " read back; an interrupted restore leaves none.",
-            "Run it once for each member, with the same FILE, --initial-cluster and"
+            "Run it once for each member, with the same FILE, margins, --initial-cluster and"
                     + " --initial-cluster-token, then start all of them with the flags used here."
                     + " The members of the old cluster must not run any more."
         },
@@ -98,6 +99,22 @@ final class SnapshotRestoreCommand extends LongCommand {
     private boolean markCompacted;
 
     @Option(
+            names = "--id-margin",
+            paramLabel = "N",
+            description =
+                    "Skip N store, region and peer ids. N must exceed the number of ids that the old"
+                            + " cluster allocated after the snapshot. Default: 1000000000.")
+    private long idMargin = PdRestore.ID_MARGIN;
+
+    @Option(
+            names = "--timestamp-margin",
+            paramLabel = "SECONDS",
+            description =
+                    "Start timestamps at least this long after the last one in the snapshot, even if"
+                            + " the clock is behind that. Default: 600.")
+    private long timestampMarginSeconds = 600;
+
+    @Option(
             names = "--skip-hash-check",
             description = "Take a file whose digest is wrong or missing.")
     private boolean skipHashCheck;
@@ -107,6 +124,9 @@ final class SnapshotRestoreCommand extends LongCommand {
         if (markCompacted != (bump != null) || (bump != null && bump < 1)) {
             throw refused("--bump-revision N, N from 1, and --mark-compacted need each other");
         }
+        requireRange("--id-margin", idMargin, RestoreMargins.IDS_MAX);
+        requireRange("--timestamp-margin", timestampMarginSeconds, RestoreMargins.SECONDS_MAX);
+        RestoreMargins margins = new RestoreMargins(idMargin, timestampMarginSeconds);
         FoundedGroup group = group();
         SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck);
         Progress progress = progress();
@@ -116,7 +136,7 @@ final class SnapshotRestoreCommand extends LongCommand {
                     sink -> {
                         ContentEncoder encoder = new ContentEncoder();
                         ContentSink all = ContentSink.all(sink, encoder, progress);
-                        snapshot.read(new FoundedContent(all, group, bump == null ? 0 : bump));
+                        snapshot.read(new FoundedContent(all, group, bump == null ? 0 : bump, margins));
                         return encoder.sha256();
                     });
         }
@@ -141,6 +161,12 @@ final class SnapshotRestoreCommand extends LongCommand {
                                 + backend
                                 + " with the same --initial-cluster and token");
         return ExitCode.OK.number();
+    }
+
+    private void requireRange(String flag, long value, long max) {
+        if (value < 0 || value > max) {
+            throw refused("invalid " + flag + " " + value + ": expected 0 to " + max);
+        }
     }
 
     /** The flags mean what they mean at the start of a node, and are checked as there. */

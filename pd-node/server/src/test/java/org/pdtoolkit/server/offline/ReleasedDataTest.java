@@ -1,10 +1,20 @@
 package org.pdtoolkit.server.offline;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.pdtoolkit.server.offline.ReleasedCluster.list;
+import static org.pdtoolkit.server.offline.ReleasedCluster.json;
+import static org.pdtoolkit.server.offline.ReleasedCluster.base64;
+import static org.pdtoolkit.server.offline.ReleasedCluster.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
+import org.pdtoolkit.server.SingleNode;
+import org.pdtoolkit.member.start.ForcedCluster;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,15 +41,11 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.StorageFormat;
 
-/** What earlier releases left: data directories and exports. */
+/** What earlier releases left: data directories, snapshots and exports. */
+@Timeout(180)
 class ReleasedDataTest {
     /** Beside the repository: a folder a release, an archive and its keys for each backend. */
     private static final Path RELEASES = Path.of("shared", "released");
-
-    private static final Pattern KEY =
-            Pattern.compile(
-                    "\"key\": \"([^\"]*)\".*?\"mod_revision\": (\\d+), \"version\": (\\d+),"
-                            + " \"value\": \"([^\"]*)\"");
 
     @TempDir private Path folder;
 
@@ -51,57 +57,155 @@ class ReleasedDataTest {
         return Optional.ofNullable(here).map(root -> root.resolve(RELEASES));
     }
 
-    /** One row without a release when there is none, to be skipped. */
-    static List<Path> archives() throws IOException {
+    /** Returns the files with one of the endings; one row to be skipped without any release. */
+    private static List<Path> files(String... endings) throws IOException {
         Optional<Path> releases = releases();
         if (releases.isEmpty()) {
             return List.of(Path.of("none"));
         }
         try (Stream<Path> files = Files.walk(releases.get())) {
-            return files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
+            return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                    .sorted()
+                    .toList();
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("archives")
-    void aDataDirectoryOpensAsItIsAndTakesRegions(Path archive) throws Exception {
-        assumeTrue(Files.exists(archive), "no data of earlier releases in any " + RELEASES);
+    static List<Path> archives() throws IOException {
+        return files(".tar.gz", ".tgz");
+    }
+
+    static List<Path> clusters() throws IOException {
+        return files(".tgz");
+    }
+
+    static List<Path> snapshots() throws IOException {
+        return files("snapshot.db");
+    }
+
+    static List<Path> exports() throws IOException {
+        return files("export.bin");
+    }
+
+    private static void assumePresent(Path file) {
+        assumeTrue(Files.exists(file), "no data of earlier releases in any " + RELEASES);
+    }
+
+    private static String backendOf(Path archive) {
+        return archive.getFileName().toString().replaceAll("[.].*", "");
+    }
+
+    private Path unpack(Path archive) throws Exception {
+        assumePresent(archive);
         Process tar =
                 new ProcessBuilder("tar", "xzf", archive.toString(), "-C", folder.toString())
                         .inheritIO()
                         .start();
         assertEquals(0, tar.waitFor());
-        Path data = folder.resolve("data");
-        String backend = archive.getFileName().toString().replace(".tar.gz", "");
+        return folder.resolve("data");
+    }
+
+    @Test
+    void everyReleasedFileIsCovered() throws IOException {
+        assumePresent(files("").get(0));
+        List<Path> others = new ArrayList<>(files(""));
+        others.removeIf(Files::isDirectory);
+        others.removeAll(
+                files(".tar.gz", ".tgz", "snapshot.db", "export.bin", "-expected.json", "-cluster.json", ".md"));
+        assertEquals(List.of(), others);
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
+    void aDataDirectoryOpensAsItIsAndTakesRegions(Path archive) throws Exception {
+        Path data = unpack(archive);
+        String backend = backendOf(archive);
         Optional<StorageFormat> format = StorageFormat.of(data);
         Map<Bytes, String> expected = keysIn(archive.resolveSibling(backend + "-expected.json"));
-        assertFalse(expected.isEmpty());
+        Path cluster = archive.resolveSibling(backend + "-cluster.json");
 
         String digest = Tool.done("verify", data).digest();
         assertEquals(expected, keys(backend, data));
-        assertEquals(Map.of(), Tool.regions(backend, data));
+        Map<Long, Bytes> regions = Tool.regions(backend, data);
+        assertEquals(Files.exists(cluster) ? list(json(cluster), "regions").size() : 0, regions.size());
+        long unusedId = 1_000_000;
         try (Storage storage = StorageChoice.of(backend).open(data)) {
-            storage.regions().write(List.of(new RegionStore.Write(7, Bytes.utf8("seven"))));
+            storage.regions().write(List.of(new RegionStore.Write(unusedId, Bytes.utf8("new"))));
         }
-        assertEquals(Map.of(7L, Bytes.utf8("seven")), Tool.regions(backend, data));
+        regions.put(unusedId, Bytes.utf8("new"));
+        assertEquals(regions, Tool.regions(backend, data));
         assertEquals(expected, keys(backend, data));
         assertEquals(format, StorageFormat.of(data), "an earlier release can still open it");
         try (Storage storage = StorageChoice.of(backend).open(data)) {
-            storage.regions().write(List.of(new RegionStore.Write(7, null)));
+            storage.regions().write(List.of(new RegionStore.Write(unusedId, null)));
         }
         assertEquals(digest, Tool.done("verify", data).digest());
     }
 
-    /** Revision, version and value of each key that is not PD's own. */
-    private static Map<Bytes, String> keysIn(Path json) throws IOException {
+    @ParameterizedTest
+    @MethodSource("clusters")
+    @Tag("slow")
+    void aNodeServesTheClusterOfADataDirectory(Path archive) throws Exception {
+        Path data = unpack(archive);
+        new ReleasedCluster(archive, backendOf(archive)).assertServed(data, backendOf(archive));
+    }
+
+    @ParameterizedTest
+    @MethodSource("exports")
+    @Tag("slow")
+    void anExportIsImportedIntoTheOtherBackendAndServed(Path export) throws IOException {
+        assumePresent(export);
+        Path data = folder.resolve("data");
+        Tool.done("import", export, "--data-dir", data, "--to", "h2");
+        assertArrayEquals(Files.readAllBytes(export), Tool.done("export", data, "--output", "-").data());
+        assertEquals(keysIn(export.resolveSibling("file-expected.json")), keys("h2", data));
+        new ReleasedCluster(export, "file").assertServed(data, "h2");
+    }
+
+    @ParameterizedTest
+    @MethodSource("snapshots")
+    @Tag("slow")
+    void aSnapshotIsRestoredAndServedAboveTheMargins(Path snapshot) throws IOException {
+        assumePresent(snapshot);
+        assertEquals(0, Tool.snapshot("status", snapshot).code());
+        Path data = folder.resolve("data");
+        String url = "http://127.0.0.1:27001";
+        long years = 5 * 365 * 24 * 3_600L;
+        Tool.Result restored =
+                Tool.snapshot("restore", snapshot, "--name=pd1", "--data-dir=" + data, "--initial-cluster=pd1=" + url, "--advertise-peer-urls=" + url, "--timestamp-margin=" + years);
+        assertEquals(0, restored.code(), restored.err());
+        assertEquals(keysIn(snapshot.resolveSibling("file-expected.json")), keys("file", data));
+        ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
+        try (SingleNode node = new SingleNode(data, "file")) {
+            cluster.assertRecords(node);
+            cluster.assertAllocatesAbove(node, 1_000_000_000, years);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("exports")
+    @Tag("slow")
+    void forceNewClusterSkipsIdsThatALostLeaderMayHaveAllocated(Path export) throws IOException {
+        assumePresent(export);
+        Path data = folder.resolve("data");
+        Tool.done("import", export, "--data-dir", data, "--to", "file");
+        try (SingleNode node = new SingleNode(data, "file", "--force-new-cluster")) {
+            new ReleasedCluster(export, "file").assertAllocatesAbove(node, 1_000_000_000, 0);
+        }
+        Path converted = folder.resolve("converted");
+        Tool.done("convert", data, "--to", "h2", "--output", converted);
+        assertTrue(Files.exists(converted.resolve(ForcedCluster.MARKER)));
+    }
+
+    /** Revision, version and value of each key under "/" that is not PD's own. */
+    private static Map<Bytes, String> keysIn(Path file) throws IOException {
         Map<Bytes, String> keys = new TreeMap<>();
-        Matcher matcher = KEY.matcher(Files.readString(json));
-        while (matcher.find()) {
-            Bytes key = Bytes.wrap(Base64.getDecoder().decode(matcher.group(1)));
-            String rest = matcher.group(2) + " " + matcher.group(3) + " " + matcher.group(4);
-            keys.put(key, rest);
+        for (Object pair : list(json(file), "kvs")) {
+            keys.put(
+                    base64(pair, "key"),
+                    at(pair, "mod_revision") + " " + at(pair, "version") + " " + at(pair, "value"));
         }
         keys.keySet().removeIf(key -> key.startsWith(Bytes.utf8("/pd/")));
+        assertFalse(keys.isEmpty());
         return keys;
     }
 
@@ -109,7 +213,7 @@ class ReleasedDataTest {
         Map<Bytes, String> keys = new TreeMap<>();
         try (Storage storage = StorageChoice.of(backend).open(data)) {
             KvMachine machine = new KvMachine(storage.ordered());
-            for (KeyValue pair : machine.range(Op.Range.of(KeyRange.prefix(Bytes.EMPTY))).pairs()) {
+            for (KeyValue pair : machine.range(Op.Range.of(KeyRange.prefix(Bytes.utf8("/")))).pairs()) {
                 String value = Base64.getEncoder().encodeToString(pair.value().toArray());
                 keys.put(pair.key(), pair.modRevision() + " " + pair.version() + " " + value);
             }

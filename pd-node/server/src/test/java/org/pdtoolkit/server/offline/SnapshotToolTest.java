@@ -192,6 +192,9 @@ class SnapshotToolTest {
             --bump-revision 0 --mark-compacted                     | need each other
             --bump-revision x --mark-compacted                     | --bump-revision
             --bump-revision 9223372036854775800 --mark-compacted   | cannot be raised
+            --id-margin -1                                         | expected 0 to
+            --id-margin 9223372036854775807                        | expected 0 to
+            --timestamp-margin 315360001                           | expected 0 to 315360000
             --storage paper                                        | there is no storage 'paper'
             --advertise-peer-urls http://127.0.0.1:21009           | only once
             --name n4                                              | n4

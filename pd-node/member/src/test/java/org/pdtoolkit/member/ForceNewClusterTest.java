@@ -1,0 +1,72 @@
+package org.pdtoolkit.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.junit.jupiter.api.Tag;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.member.start.ForcedCluster;
+import java.nio.file.Files;
+import org.pdtoolkit.bytes.Bytes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+
+/** The flag acts once, and can be used for a second disaster. */
+@Tag("slow")
+class ForceNewClusterTest {
+    @TempDir Path directory;
+
+    private TestCluster cluster;
+
+    /** m1 was forced, m2 has joined since, and both are stopped. */
+    @BeforeEach
+    void forceAndGrow() throws Exception {
+        cluster = new TestCluster(directory, 1, 10_000);
+        cluster.startAll();
+        cluster.leader();
+        cluster.stop("m1");
+        NodeRuntime forced = cluster.force("m1");
+        cluster.await(() -> TestCluster.leads(forced) && forced.ready().isDone());
+        NodeRuntime joined =
+                cluster.join(
+                        "m2",
+                        TestCluster.get(forced.members().add(cluster.reserve("m2"), false)));
+        cluster.await(() -> joined.ready().isDone());
+        cluster.stop("m2");
+        cluster.stop("m1");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void assertForcesAgain() throws Exception {
+        NodeRuntime alone = cluster.force("m1");
+        cluster.await(() -> TestCluster.leads(alone) && alone.consensus().members().size() == 1);
+    }
+
+    @Test
+    void leftOnItKeepsMembersThatJoinedLater() throws Exception {
+        NodeRuntime first = cluster.force("m1");
+        NodeRuntime second = cluster.start("m2");
+        TestCluster.put(cluster.leader(), "k", "v");
+        assertEquals(2, first.consensus().members().size());
+        assertEquals(2, second.consensus().members().size());
+    }
+
+    @Test
+    void itActsAgainAfterAStartWithoutIt() throws Exception {
+        cluster.start("m1");
+        cluster.stop("m1");
+        assertForcesAgain();
+    }
+
+    @Test
+    void itActsAgainWhenTheMarkerIsDeleted() throws Exception {
+        Files.delete(cluster.dataDir("m1").resolve(ForcedCluster.MARKER));
+        assertForcesAgain();
+    }
+}
