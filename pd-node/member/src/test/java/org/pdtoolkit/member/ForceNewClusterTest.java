@@ -2,14 +2,11 @@ package org.pdtoolkit.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Tag;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
-import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.member.start.ForcedCluster;
 import java.nio.file.Files;
-import org.pdtoolkit.bytes.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.AfterEach;
 
@@ -31,8 +28,7 @@ class ForceNewClusterTest {
         cluster.await(() -> TestCluster.leads(forced) && forced.ready().isDone());
         NodeRuntime joined =
                 cluster.join(
-                        "m2",
-                        TestCluster.get(forced.members().add(cluster.reserve("m2"), false)));
+                        "m2", TestCluster.get(forced.members().add(cluster.reserve("m2"), false)));
         cluster.await(() -> joined.ready().isDone());
         cluster.stop("m2");
         cluster.stop("m1");

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server;
 
+import org.pdtoolkit.server.pd.settings.SettingsSeed;
+import org.pdtoolkit.server.pd.settings.FileSettings;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -51,9 +53,6 @@ final class PlacementPart implements Part {
 
     private static final int STEP_DOWN_SECONDS = 2;
 
-    /** Holds until the cluster has its first store. */
-    private static final int MAX_REPLICAS = 3;
-
     static final TimeSource CLOCKS =
             new TimeSource() {
                 @Override
@@ -72,6 +71,7 @@ final class PlacementPart implements Part {
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
     private final PlacementDriver driver;
+    private final SettingsSeed seed;
     private final LeaderChange change;
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics figures;
@@ -90,6 +90,8 @@ final class PlacementPart implements Part {
         settings = settings(node.config(), node.runtime());
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
         driver = driver(node.runtime());
+        seed = new SettingsSeed(kv, driver::key, new FileSettings(node.config().clusterSettings()));
+        driver.requires(seed);
         change = new LeaderChange(driver, node.threads().timer());
         memberClient = new MemberClient(node.tls());
         node.runtime().incarnation(driver::clusterId);
@@ -166,7 +168,7 @@ final class PlacementPart implements Part {
                 new TsoCalls(driver, driver, driver, change, node.threads().timer(), counters),
                 new AllocatorCalls(driver, driver),
                 new IdCalls(driver),
-                new BootstrapCalls(driver, () -> MAX_REPLICAS));
+                new BootstrapCalls(driver, seed::maxReplicas));
     }
 
     @Override
@@ -186,6 +188,7 @@ final class PlacementPart implements Part {
         driver.start();
         node.threads().cluster().execute(this::keepPace);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
+        seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
 
     private void tick() {

@@ -37,7 +37,9 @@ public final class SingleNode implements AutoCloseable {
         flags.add("--client-urls=http://127.0.0.1:" + port);
         flags.add("--peer-urls=http://127.0.0.1:" + Loopback.candidate().getPort());
         LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), Map.of());
-        node = PdNode.start(assertInstanceOf(LoadResult.Start.class, loaded).config(), failure -> {});
+        node =
+                PdNode.start(
+                        assertInstanceOf(LoadResult.Start.class, loaded).config(), failure -> {});
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     }
 

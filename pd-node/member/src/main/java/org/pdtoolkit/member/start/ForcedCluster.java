@@ -32,8 +32,9 @@ import org.pdtoolkit.storage.LogStore;
  * <p>What the survivor has not heard of is lost. What it holds without knowing that it was
  * committed stays, since a client may have been told so.
  *
- * <p>The flag acts once. Whether the other members are lost or merely down cannot be seen from here,
- * so a marker file records that it has acted, and a start without the flag deletes the marker.
+ * <p>The flag acts once. Whether the other members are lost or merely down cannot be seen from
+ * here, so a marker file records that it has acted, and a start without the flag deletes the
+ * marker.
  */
 public final class ForcedCluster {
     /** Name of the marker file in the data directory. */
@@ -41,7 +42,7 @@ public final class ForcedCluster {
 
     private static final String MARKER_TEXT =
             "force-new-cluster has acted on this data directory and is ignored while this file"
-                    + " exists.\nDelete it only if the cluster has lost its quorum for good again.\n";
+                    + " exists.\nDelete it only if the quorum is lost for good again.\n";
 
     private static final Logger LOG = LogManager.getLogger(ForcedCluster.class);
     private static final EntryType[] TYPES = EntryType.values();

@@ -70,7 +70,8 @@ final class ConvertCommand extends LongCommand {
             // Without the marker, a force-new-cluster left in the configuration would act again.
             Path marker = directory.resolve(ForcedCluster.MARKER);
             if (Files.exists(marker)) {
-                DurableFiles.replace(output.resolve(ForcedCluster.MARKER), Files.readAllBytes(marker));
+                DurableFiles.replace(
+                        output.resolve(ForcedCluster.MARKER), Files.readAllBytes(marker));
             }
             streams()
                     .out()

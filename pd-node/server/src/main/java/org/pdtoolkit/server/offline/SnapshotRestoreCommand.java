@@ -102,16 +102,16 @@ final class SnapshotRestoreCommand extends LongCommand {
             names = "--id-margin",
             paramLabel = "N",
             description =
-                    "Skip N store, region and peer ids. N must exceed the number of ids that the old"
-                            + " cluster allocated after the snapshot. Default: 1000000000.")
+                    "Skip N store, region and peer ids. N must exceed the number of ids that the"
+                            + " old cluster allocated after the snapshot. Default: 1000000000.")
     private long idMargin = PdRestore.ID_MARGIN;
 
     @Option(
             names = "--timestamp-margin",
             paramLabel = "SECONDS",
             description =
-                    "Start timestamps at least this long after the last one in the snapshot, even if"
-                            + " the clock is behind that. Default: 600.")
+                    "Start timestamps at least this long after the last one in the snapshot, even"
+                            + " if the clock is behind that. Default: 600.")
     private long timestampMarginSeconds = 600;
 
     @Option(
@@ -136,7 +136,8 @@ final class SnapshotRestoreCommand extends LongCommand {
                     sink -> {
                         ContentEncoder encoder = new ContentEncoder();
                         ContentSink all = ContentSink.all(sink, encoder, progress);
-                        snapshot.read(new FoundedContent(all, group, bump == null ? 0 : bump, margins));
+                        snapshot.read(
+                                new FoundedContent(all, group, bump == null ? 0 : bump, margins));
                         return encoder.sha256();
                     });
         }

@@ -65,7 +65,9 @@ final class ReleasedCluster {
             List<Object> regions = new ArrayList<>();
             for (Object region : list(node.get(V1 + "regions"), "regions")) {
                 Map<Object, Object> shown = new HashMap<>((Map<?, ?>) region);
-                shown.put("peers", list(region, "peers").stream().map(peer -> at(peer, "id")).toList());
+                shown.put(
+                        "peers",
+                        list(region, "peers").stream().map(peer -> at(peer, "id")).toList());
                 regions.add(shown);
             }
             assertMatches(at(expected, "regions"), regions);
@@ -80,16 +82,32 @@ final class ReleasedCluster {
         served.put("stores", stores(node));
         served.put("limits", node.get(V1 + "stores/limit"));
         Object config = node.get(V1 + "config");
-        served.put("settings", List.of(at(config, "schedule"), at(config, "replication", "location-labels")));
+        served.put(
+                "settings",
+                List.of(at(config, "schedule"), at(config, "replication", "location-labels")));
         served.put("rules", node.get(V1 + "config/rules"));
         served.put("rule_groups", node.get(V1 + "config/rule_groups"));
-        served.put("label_rules", list(node.get(V1 + "config/region-label/rules")).stream().map(rule -> at(rule, "id")).toList());
-        served.put("evicted", at(node.get(V1 + "scheduler-config/evict-leader-scheduler/list"), "store-id-ranges"));
+        served.put(
+                "label_rules",
+                list(node.get(V1 + "config/region-label/rules")).stream()
+                        .map(rule -> at(rule, "id"))
+                        .toList());
+        served.put(
+                "evicted",
+                at(
+                        node.get(V1 + "scheduler-config/evict-leader-scheduler/list"),
+                        "store-id-ranges"));
         served.put("keyspaces", at(node.get("/pd/api/v2/keyspaces"), "keyspaces"));
         Object gc = node.get(V1 + "gc/safepoint");
         served.put("gc", at(gc, "service_gc_safe_points"));
         served.put("gc_safe_point", at(gc, "gc_safe_point"));
-        served.put("resource_group", at(node.get("/resource-manager/api/v1/config/group/batch"), "r_u_settings", "r_u", "settings"));
+        served.put(
+                "resource_group",
+                at(
+                        node.get("/resource-manager/api/v1/config/group/batch"),
+                        "r_u_settings",
+                        "r_u",
+                        "settings"));
         for (Map.Entry<?, ?> part : ((Map<?, ?>) expected).entrySet()) {
             if (!part.getKey().equals("regions")) {
                 assertMatches(part.getValue(), served.get((String) part.getKey()));
@@ -97,7 +115,10 @@ final class ReleasedCluster {
         }
 
         AuthUserListRequest users = AuthUserListRequest.getDefaultInstance();
-        assertEquals(List.of("bob"), node.call(channel -> AuthGrpc.newBlockingStub(channel).userList(users)).getUsersList());
+        assertEquals(
+                List.of("bob"),
+                node.call(channel -> AuthGrpc.newBlockingStub(channel).userList(users))
+                        .getUsersList());
         String audit = JsonTree.encode(node.get(V1 + "audit")).toUtf8();
         assertTrue(audit.contains("leader-schedule-limit"), audit);
     }
@@ -105,7 +126,8 @@ final class ReleasedCluster {
     private static List<Object> stores(SingleNode node) {
         List<Object> stores = new ArrayList<>();
         for (Object store : list(node.get(V1 + "stores"), "stores")) {
-            assertNotEquals("Down", at(store, "store", "state_name"), "this leader has just started");
+            assertNotEquals(
+                    "Down", at(store, "store", "state_name"), "this leader has just started");
             Map<Object, Object> both = new HashMap<>((Map<?, ?>) at(store, "store"));
             both.putAll((Map<?, ?>) at(store, "status"));
             stores.add(both);
@@ -115,16 +137,25 @@ final class ReleasedCluster {
 
     /** Checks that new ids and timestamps are above the stored limits plus the margins. */
     void assertAllocatesAbove(SingleNode node, long ids, long seconds) {
-        RequestHeader header = RequestHeader.newBuilder().setClusterId((Long) at(expected, "cluster")).build();
+        RequestHeader header =
+                RequestHeader.newBuilder().setClusterId((Long) at(expected, "cluster")).build();
         AllocIDRequest request = AllocIDRequest.newBuilder().setHeader(header).build();
         long id = node.call(channel -> PDGrpc.newBlockingStub(channel).allocID(request)).getId();
         assertTrue(id > stored("alloc_id") + ids, "id " + id);
         TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
         long millis =
-                node.call(channel -> ClientCalls.blockingServerStreamingCall(channel, PDGrpc.getTsoMethod(), CallOptions.DEFAULT, tso).next())
+                node.call(
+                                channel ->
+                                        ClientCalls.blockingServerStreamingCall(
+                                                        channel,
+                                                        PDGrpc.getTsoMethod(),
+                                                        CallOptions.DEFAULT,
+                                                        tso)
+                                                .next())
                         .getTimestamp()
                         .getPhysical();
-        assertTrue(millis > stored("timestamp") / 1_000_000 + seconds * 1_000, "timestamp " + millis);
+        assertTrue(
+                millis > stored("timestamp") / 1_000_000 + seconds * 1_000, "timestamp " + millis);
     }
 
     private long stored(String path) {
@@ -144,12 +175,14 @@ final class ReleasedCluster {
     private static boolean matches(Object wanted, Object served) {
         if (wanted instanceof Map<?, ?> fields) {
             return served instanceof Map<?, ?> all
-                    && fields.entrySet().stream().allMatch(field -> matches(field.getValue(), all.get(field.getKey())));
+                    && fields.entrySet().stream()
+                            .allMatch(field -> matches(field.getValue(), all.get(field.getKey())));
         }
         if (wanted instanceof List<?> items) {
             return served instanceof List<?> all
                     && all.size() == items.size()
-                    && items.stream().allMatch(item -> all.stream().anyMatch(one -> matches(item, one)));
+                    && items.stream()
+                            .allMatch(item -> all.stream().anyMatch(one -> matches(item, one)));
         }
         return wanted.equals(served);
     }

@@ -24,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +108,14 @@ class ReleasedDataTest {
         List<Path> others = new ArrayList<>(files(""));
         others.removeIf(Files::isDirectory);
         others.removeAll(
-                files(".tar.gz", ".tgz", "snapshot.db", "export.bin", "-expected.json", "-cluster.json", ".md"));
+                files(
+                        ".tar.gz",
+                        ".tgz",
+                        "snapshot.db",
+                        "export.bin",
+                        "-expected.json",
+                        "-cluster.json",
+                        ".md"));
         assertEquals(List.of(), others);
     }
 
@@ -126,7 +131,8 @@ class ReleasedDataTest {
         String digest = Tool.done("verify", data).digest();
         assertEquals(expected, keys(backend, data));
         Map<Long, Bytes> regions = Tool.regions(backend, data);
-        assertEquals(Files.exists(cluster) ? list(json(cluster), "regions").size() : 0, regions.size());
+        assertEquals(
+                Files.exists(cluster) ? list(json(cluster), "regions").size() : 0, regions.size());
         long unusedId = 1_000_000;
         try (Storage storage = StorageChoice.of(backend).open(data)) {
             storage.regions().write(List.of(new RegionStore.Write(unusedId, Bytes.utf8("new"))));
@@ -156,7 +162,8 @@ class ReleasedDataTest {
         assumePresent(export);
         Path data = folder.resolve("data");
         Tool.done("import", export, "--data-dir", data, "--to", "h2");
-        assertArrayEquals(Files.readAllBytes(export), Tool.done("export", data, "--output", "-").data());
+        assertArrayEquals(
+                Files.readAllBytes(export), Tool.done("export", data, "--output", "-").data());
         assertEquals(keysIn(export.resolveSibling("file-expected.json")), keys("h2", data));
         new ReleasedCluster(export, "file").assertServed(data, "h2");
     }
@@ -171,7 +178,14 @@ class ReleasedDataTest {
         String url = "http://127.0.0.1:27001";
         long years = 5 * 365 * 24 * 3_600L;
         Tool.Result restored =
-                Tool.snapshot("restore", snapshot, "--name=pd1", "--data-dir=" + data, "--initial-cluster=pd1=" + url, "--advertise-peer-urls=" + url, "--timestamp-margin=" + years);
+                Tool.snapshot(
+                        "restore",
+                        snapshot,
+                        "--name=pd1",
+                        "--data-dir=" + data,
+                        "--initial-cluster=pd1=" + url,
+                        "--advertise-peer-urls=" + url,
+                        "--timestamp-margin=" + years);
         assertEquals(0, restored.code(), restored.err());
         assertEquals(keysIn(snapshot.resolveSibling("file-expected.json")), keys("file", data));
         ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
@@ -213,7 +227,8 @@ class ReleasedDataTest {
         Map<Bytes, String> keys = new TreeMap<>();
         try (Storage storage = StorageChoice.of(backend).open(data)) {
             KvMachine machine = new KvMachine(storage.ordered());
-            for (KeyValue pair : machine.range(Op.Range.of(KeyRange.prefix(Bytes.utf8("/")))).pairs()) {
+            for (KeyValue pair :
+                    machine.range(Op.Range.of(KeyRange.prefix(Bytes.utf8("/")))).pairs()) {
                 String value = Base64.getEncoder().encodeToString(pair.value().toArray());
                 keys.put(pair.key(), pair.modRevision() + " " + pair.version() + " " + value);
             }

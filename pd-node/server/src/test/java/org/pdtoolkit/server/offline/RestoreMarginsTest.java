@@ -31,7 +31,9 @@ class RestoreMarginsTest {
     private Bytes restored(Bytes key, Bytes value) {
         try (Storage storage = StorageChoice.of("file").open(directory)) {
             new KvMachine(storage.ordered())
-                    .apply(new AppliedState(1, 1, Bytes.EMPTY), new Command.Write(Op.Put.of(key, value)));
+                    .apply(
+                            new AppliedState(1, 1, Bytes.EMPTY),
+                            new Command.Write(Op.Put.of(key, value)));
             try (OrderedStore.View view = storage.ordered().view()) {
                 Pair before = view.scan(Space.HISTORY, null, null).next();
                 Pair after = margins.apply(key, before);
@@ -60,6 +62,8 @@ class RestoreMarginsTest {
 
     @Test
     void anIdNeverWraps() {
-        assertThrows(OfflineException.class, () -> restored(new KeyPath(1).allocId(), Bytes.ofLong(-4_000)));
+        assertThrows(
+                OfflineException.class,
+                () -> restored(new KeyPath(1).allocId(), Bytes.ofLong(-4_000)));
     }
 }

@@ -29,9 +29,10 @@ final class SnapshotManPage extends CommandManPage {
                         + " they are raised. Region data are not part of a snapshot: the stores"
                         + " report them again.",
                 "The stores hold ids that were allocated after the snapshot, so the restore skips"
-                        + " \\fB\\-\\-id\\-margin\\fR ids. The leader also never allocates at or below"
-                        + " an id that it has seen in a heartbeat. If it sees one beyond the margin,"
-                        + " it logs a warning: ids allocated until then may be duplicates.",
+                        + " \\fB\\-\\-id\\-margin\\fR ids. The leader also never allocates"
+                        + " at or below an id that it has seen in a heartbeat. If it sees one"
+                        + " beyond the margin, it logs a warning: ids allocated until then may be"
+                        + " duplicates.",
                 "Timestamps continue from the clock, or from the snapshot's last timestamp plus"
                         + " \\fB\\-\\-timestamp\\-margin\\fR if that is later. They repeat only if"
                         + " both are behind the old cluster's last timestamp. If the new machines'"
@@ -39,11 +40,12 @@ final class SnapshotManPage extends CommandManPage {
                         + " reset\\-ts, set the margin above the age of the snapshot plus any such"
                         + " move. Timestamps that are ahead of the clock run 10% slow until it has"
                         + " caught up.",
-                "Keyspaces, GC safe points and store states return to their values in the snapshot."
-                        + " Before clients connect, create later keyspaces again with their old ids"
-                        + " (or a new keyspace gets the id, and the data, of a lost one), set later"
-                        + " GC barriers again, and restart stores that joined later, so that they"
-                        + " register.");
+                "Settings, placement rules, keyspaces, GC safe points and store states return to"
+                        + " their values in the snapshot. Before stores and clients connect, repeat"
+                        + " later changes of rules and settings, create later keyspaces again with"
+                        + " their old ids (or a new keyspace gets the id, and the data, of a lost"
+                        + " one), and set later GC barriers again. Restart stores that joined"
+                        + " later, so that they register.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
         line(".SH SNAPSHOT FORMAT");

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.region.StoreRegions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ public final class ClusterTimestamps {
                     long smallest = NONE;
                     for (Store store : state.cluster().stores().all()) {
                         long its = resolved.getOrDefault(store.id(), 0L);
-                        if (counts(state, store) && Long.compareUnsigned(its, smallest) < 0) {
+                        if (mayLead(state, store) && Long.compareUnsigned(its, smallest) < 0) {
                             smallest = its;
                         }
                     }
@@ -98,9 +99,24 @@ public final class ClusterTimestamps {
 
     /** Only stores that lead regions resolve anything, and TiFlash does not report it. */
     private static boolean counts(Scheduling state, Store store) {
-        return !store.removed()
-                && !store.info().tiflash()
-                && state.cluster().regions().on(store.id()).count(Part.LEADER) > 0;
+        return resolves(store) && state.cluster().regions().on(store.id()).count(Part.LEADER) > 0;
+    }
+
+    private static boolean resolves(Store store) {
+        return !store.removed() && !store.info().tiflash();
+    }
+
+    /**
+     * Returns whether the store counts, or may lead regions that this leader has not heard from.
+     * The saved timestamp never decreases, so it must not pass such a store.
+     */
+    private static boolean mayLead(Scheduling state, Store store) {
+        StoreRegions regions = state.cluster().regions().on(store.id());
+        boolean awaited = !store.heardInTerm() && !store.silent(state.cluster().now());
+        boolean unknown =
+                regions.reported() < regions.count()
+                        || (store.inherited() && (awaited || !state.patrol().prepared()));
+        return counts(state, store) || (resolves(store) && unknown);
     }
 
     public CompletableFuture<Long> external() {

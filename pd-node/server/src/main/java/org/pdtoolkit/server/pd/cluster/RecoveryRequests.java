@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.server.work.Redaction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -100,7 +101,11 @@ public final class RecoveryRequests {
     static void log(UnsafeRecovery recovery, int known) {
         List<Event> events = recovery.events();
         for (Event event : events.subList(Math.min(known, events.size()), events.size())) {
-            LOG.warn("{} {} {}", event.info(), event.actions(), event.details());
+            LOG.warn(
+                    "{} {} {}",
+                    event.info(),
+                    Redaction.redact(event.actions()),
+                    Redaction.redact(event.details()));
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import java.util.HashMap;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -231,8 +232,12 @@ public final class StoreChanges {
     public Change<Void> limit(Map<String, String> labels, NewLimit limit) {
         List<Long> ids = new ArrayList<>();
         for (Store store : stores.all()) {
-            if (store.getLabelsList().stream()
-                    .anyMatch(label -> label.getValue().equals(labels.get(label.getKey())))) {
+            boolean labelled =
+                    store.getLabelsList().stream()
+                            .anyMatch(label -> label.getValue().equals(labels.get(label.getKey())));
+            // TiKV sets no engine label.
+            boolean tikv = StoreRecords.info(store).label(ENGINE).isEmpty();
+            if (labelled || (tikv && "tikv".equals(labels.get(ENGINE)))) {
                 ids.add(store.getId());
             }
         }
@@ -241,10 +246,16 @@ public final class StoreChanges {
 
     private Change<Void> limited(Collection<Long> ids, NewLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
-        for (long id : ids) {
-            config = config.withStoreLimit(id, limit.instead(limit(config, id)));
-        }
-        return new Change.Writes().put(Records.CONFIG, config.encode()).answer(null);
+        Map<Long, StoreLimit> limits = new HashMap<>();
+        ids.forEach(id -> limits.put(id, limit.instead(limit(config, id))));
+        return withLimits(config, limits).answer(null);
+    }
+
+    /**
+     * @param limits by store id; a null value removes the store's limit
+     */
+    private static Change.Writes withLimits(ConfigDocument config, Map<Long, StoreLimit> limits) {
+        return new Change.Writes().put(Records.CONFIG, config.withStoreLimits(limits).encode());
     }
 
     /** Limits all stores, those too that are yet to come. */
@@ -254,13 +265,14 @@ public final class StoreChanges {
         config =
                 config.with(Setting.DEFAULT_ADD_PEER_LIMIT, standard.addPeer())
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, standard.removePeer());
+        Map<Long, StoreLimit> limits = new HashMap<>();
         for (Store store : stores.all()) {
             StoreLimit own = config.storeLimit(store.getId());
             if (own != null) {
-                config = config.withStoreLimit(store.getId(), limit.instead(own));
+                limits.put(store.getId(), limit.instead(own));
             }
         }
-        return new Change.Writes().put(Records.CONFIG, config.encode()).answer(null);
+        return withLimits(config, limits).answer(null);
     }
 
     private static StoreLimit limit(ConfigDocument config, long id) {
@@ -276,8 +288,7 @@ public final class StoreChanges {
 
     /** Deletes the tombstones that are proven to hold no peers, see {@link DrainCheck}. */
     public Change<Void> forgetRemoved(Scheduling state) {
-        Change.Writes writes = new Change.Writes();
-        ConfigDocument config = ConfigDocument.of(cluster.records());
+        Map<Long, StoreLimit> forgotten = new HashMap<>();
         List<String> left = new ArrayList<>();
         DrainCheck drain = new DrainCheck(state.cluster());
         for (Store store : stores.all()) {
@@ -289,9 +300,13 @@ public final class StoreChanges {
                 left.add(Long.toUnsignedString(id));
                 continue;
             }
-            config = config.withStoreLimit(id, null);
-            StoreRecords.forget(writes, id).put(Records.CONFIG, config.encode());
+            forgotten.put(id, null);
         }
+        Change.Writes writes =
+                forgotten.isEmpty()
+                        ? new Change.Writes()
+                        : withLimits(ConfigDocument.of(cluster.records()), forgotten);
+        forgotten.keySet().forEach(id -> StoreRecords.forget(writes, id));
         return writes.then(
                 done -> {
                     if (!left.isEmpty()) {

@@ -116,8 +116,9 @@ public final class Upkeep {
         return cluster.change(
                 state -> {
                     Change.Writes writes = new Change.Writes();
+                    LabelRecords.removeExpired(state.cluster(), writes);
                     SchedulerRecords.writes(state.schedulers().takeChanges(), writes);
-                    return AffinityRecords.write(state.cluster().affinity().takeDecided(), writes)
+                    return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
                             .answer(null);
                 });
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.grpc;
 
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -148,7 +149,11 @@ public final class StoreCalls implements PdCalls {
                     request.hasCluster() ? GoText.of(wanted) : "<nil>",
                     Long.toUnsignedString(own));
         }
-        Bytes record = Bytes.wrap(wanted.toByteArray());
+        ValueRange.whole(0, 1024)
+                .check("max_peer_count", Integer.toUnsignedLong(wanted.getMaxPeerCount()));
+        Cluster known =
+                Cluster.newBuilder().setId(own).setMaxPeerCount(wanted.getMaxPeerCount()).build();
+        Bytes record = Bytes.wrap(known.toByteArray());
         return cluster.change(
                 state ->
                         new Change.Writes()

@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * A new leader with an empty region cache and four stores in its records, whose stored heartbeats
  * are 40 days old. The cluster has 100 regions.
  */
-class TombstoneEvidenceTest {
+class NewLeaderEvidenceTest {
     private static final long NOW_MILLIS = 1_700_000_000_000L;
     private static final long STORED_NANOS = (NOW_MILLIS - 40L * 24 * 3_600_000) * 1_000_000;
 
@@ -254,6 +254,26 @@ class TombstoneEvidenceTest {
         assertTrue(DrOutlook.known(state.stores().all(), zones, 300_000));
         heartbeat(4, 0, false);
         assertTrue(DrOutlook.known(state.stores().all(), zones, state.now()));
+    }
+
+    @Test
+    void theMinResolvedTimestampDoesNotPassAStoreWhoseLeadersAreUnknown() {
+        ClusterTimestamps timestamps = new ClusterTimestamps(cluster);
+        report(0, 99, 1, 2, 3);
+        timestamps.resolved(1, 900);
+        timestamps.resolved(4, 500);
+        timestamps.save().join();
+        assertEquals(0, timestamps.minResolved().join(), "no store was heard yet");
+        for (long id = 1; id <= 4; id++) {
+            heartbeat(id, 0, false);
+        }
+        state.regions().put(region(99, 4).leader(null).build());
+        state.now(300_001);
+        timestamps.save().join();
+        assertEquals(500, timestamps.minResolved().join());
+        report(99, 100, 1, 2, 4);
+        timestamps.save().join();
+        assertEquals(900, timestamps.minResolved().join());
     }
 
     @Test
