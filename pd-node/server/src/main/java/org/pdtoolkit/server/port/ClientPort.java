@@ -1,7 +1,9 @@
 package org.pdtoolkit.server.port;
 
 import io.grpc.BindableService;
+import io.grpc.HandlerRegistry;
 import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -30,7 +32,8 @@ import org.pdtoolkit.server.tls.TlsFiles;
  *
  * <p>gRPC services run on the network loops (direct executor), since a hop to another thread
  * doubles the price of a timestamp. Hence the one rule for every service and {@link HttpHandler}:
- * never block; what may block goes to an executor of its own.
+ * never block; what may block goes to an executor of its own. Large requests are parsed and handled
+ * on the workers of the {@link RequestBudget}.
  *
  * <p>Thread: any; {@link #close} blocks for at most the grace of the limits.
  */
@@ -176,11 +179,30 @@ public final class ClientPort implements AutoCloseable {
         for (BindableService service : content.services()) {
             ServerServiceDefinition definition = service.bindService();
             unknown.add(definition.getServiceDescriptor().getName());
-            builder.addService(definition);
+            builder.addService(limited(definition));
         }
         content.tracers().forEach(builder::addStreamTracerFactory);
         content.filters().forEach(builder::addTransportFilter);
-        return builder.fallbackHandlerRegistry(content.others().orElse(unknown)).build();
+        return builder.fallbackHandlerRegistry(limited(content.others().orElse(unknown))).build();
+    }
+
+    private static ServerServiceDefinition limited(ServerServiceDefinition service) {
+        ServerServiceDefinition.Builder limited =
+                ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
+        for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+            limited.addMethod(LimitedCall.limit(method, RequestBudget.PROCESS));
+        }
+        return limited.build();
+    }
+
+    private static HandlerRegistry limited(HandlerRegistry registry) {
+        return new HandlerRegistry() {
+            @Override
+            public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
+                ServerMethodDefinition<?, ?> method = registry.lookupMethod(name, authority);
+                return method == null ? null : LimitedCall.limit(method, RequestBudget.PROCESS);
+            }
+        };
     }
 
     /** Addresses that are listened on, in the order of the request, with the real ports. */

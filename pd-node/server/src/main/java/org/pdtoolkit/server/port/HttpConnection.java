@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.port;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -9,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.server.tls.CommonName;
@@ -62,13 +66,26 @@ final class HttpConnection extends ChannelDuplexHandler {
     private final HttpDeadlines deadlines;
 
     /** What one read brought beyond the request under way; nothing is read while it waits. */
-    private final Queue<FullHttpRequest> pipelined = new ArrayDeque<>();
+    private final Queue<Request> pipelined = new ArrayDeque<>();
+
+    /**
+     * Of the client's certificate. Read when a request arrives: a closed channel has no handlers.
+     */
+    private volatile String certificateName = "";
 
     private boolean underWay;
     private boolean inputEnded;
     private CompletableFuture<Void> gone;
     private StreamedBody streaming;
     private ChannelPromise closeAfterAnswer;
+
+    /** A complete request and the reservation for its buffered body. */
+    private record Request(FullHttpRequest message, RequestBudget.Buffer buffer) {
+        void release() {
+            buffer.release();
+            message.release();
+        }
+    }
 
     private HttpConnection(HttpHandler handler, HttpDeadlines deadlines) {
         this.handler = handler;
@@ -88,6 +105,7 @@ final class HttpConnection extends ChannelDuplexHandler {
                 deadlines,
                 new HttpServerCodec(decoder),
                 new HttpServerKeepAliveHandler(),
+                new BodyLimiter(limits.httpBodyBytesMax(), RequestBudget.PROCESS),
                 new HttpObjectAggregator(limits.httpBodyBytesMax(), true),
                 new HttpConnection(setup.http(), deadlines));
     }
@@ -99,7 +117,11 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        FullHttpRequest request = (FullHttpRequest) message;
+        Request request = new Request((FullHttpRequest) message, RequestBudget.PROCESS.buffer());
+        if (!request.buffer().resize(request.message().content().readableBytes())) {
+            request.message()
+                    .setDecoderResult(DecoderResult.failure(RequestRefusedException.busy()));
+        }
         if (underWay) {
             pipelined.add(request);
         } else {
@@ -109,7 +131,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        pipelined.forEach(ReferenceCountUtil::release);
+        pipelined.forEach(Request::release);
         pipelined.clear();
         clientLeft();
         ctx.fireChannelInactive();
@@ -146,26 +168,21 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private void onRequest(ChannelHandlerContext ctx, FullHttpRequest request) {
-        try {
-            dispatch(ctx, request);
-        } finally {
-            request.release();
-        }
-    }
-
-    private void dispatch(ChannelHandlerContext ctx, FullHttpRequest request) {
+    private void onRequest(ChannelHandlerContext ctx, Request request) {
         underWay = true;
         deadlines.requestArrived();
-        if (request.decoderResult().isFailure()) {
-            HttpUtil.setKeepAlive(request, false);
-            refuse(ctx, request.decoderResult().cause());
+        DecoderResult decoded = request.message().decoderResult();
+        if (decoded.isFailure()) {
+            request.release();
+            write(ctx, refusal(decoded.cause()), true);
             return;
         }
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        certificateName = tls == null ? "" : CommonName.ofPeer(tls.engine().getSession());
         gone = new CompletableFuture<>();
         CompletionStage<HttpReply> answer;
         try {
-            answer = handler.handle(call(ctx, request));
+            answer = handle(ctx, request, gone);
         } catch (RuntimeException failure) {
             answer(ctx, null, failure);
             return;
@@ -183,30 +200,73 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private HttpCall call(ChannelHandlerContext ctx, FullHttpRequest request) {
+    /** Passes a small request to the handler at once, and a large one when it is admitted. */
+    private CompletionStage<HttpReply> handle(
+            ChannelHandlerContext ctx, Request request, CompletionStage<Void> clientGone) {
+        ByteBuf body = request.message().content();
+        int size = body.readableBytes();
+        LongSupplier values = () -> ValueCounter.json(new ByteBufInputStream(body.duplicate()));
+        if (size <= RequestBudget.UNCOUNTED_BYTES
+                || size <= RequestBudget.SMALL_BYTES
+                        && values.getAsLong() <= RequestBudget.SMALL_VALUES) {
+            return handler.handle(take(ctx, request, clientGone));
+        }
+        return RequestBudget.PROCESS
+                .admit(size, values)
+                .handle(
+                        (permit, failure) -> {
+                            if (failure == null) {
+                                return CompletableFuture.completedFuture(request)
+                                        .thenCompose(
+                                                admitted ->
+                                                        handler.handle(
+                                                                take(ctx, admitted, clientGone)))
+                                        .whenComplete((reply, failed) -> permit.release());
+                            }
+                            request.release();
+                            return failure.getCause() instanceof RequestRefusedException refused
+                                    ? CompletableFuture.completedFuture(refusal(refused))
+                                    : CompletableFuture.<HttpReply>failedFuture(failure);
+                        })
+                .thenCompose(reply -> reply);
+    }
+
+    /** Copies a request to the heap and releases its buffers. */
+    private HttpCall take(ChannelHandlerContext ctx, Request request, CompletionStage<Void> gone) {
+        try {
+            return call(ctx, request.message(), gone);
+        } finally {
+            request.release();
+        }
+    }
+
+    private HttpCall call(
+            ChannelHandlerContext ctx, FullHttpRequest request, CompletionStage<Void> gone) {
         List<HttpField> fields = new ArrayList<>(request.headers().size());
         for (Map.Entry<String, String> field : request.headers()) {
             fields.add(new HttpField(field.getKey(), field.getValue()));
         }
-        SslHandler tls = ctx.pipeline().get(SslHandler.class);
         return new HttpCall(
                 request.method().name(),
                 request.uri(),
                 fields,
                 ByteBufUtil.getBytes(request.content()),
                 (InetSocketAddress) ctx.channel().remoteAddress(),
-                tls == null ? "" : CommonName.ofPeer(tls.engine().getSession()),
+                certificateName,
                 gone);
     }
 
-    private void refuse(ChannelHandlerContext ctx, Throwable cause) {
+    private static HttpReply refusal(Throwable cause) {
+        if (cause instanceof RequestRefusedException refused) {
+            return HttpReply.of(refused.httpStatus(), TEXT, refused.getMessage() + "\n");
+        }
         HttpResponseStatus status = HttpResponseStatus.BAD_REQUEST;
         if (cause instanceof TooLongHttpLineException) {
             status = HttpResponseStatus.REQUEST_URI_TOO_LONG;
         } else if (cause instanceof TooLongHttpHeaderException) {
             status = HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
         }
-        write(ctx, HttpReply.of(status.code(), TEXT, status.toString()), true);
+        return HttpReply.of(status.code(), TEXT, status.toString());
     }
 
     private void answer(ChannelHandlerContext ctx, HttpReply reply, Throwable failure) {
@@ -278,7 +338,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
 
     private void nextPipelined(ChannelHandlerContext ctx) {
-        FullHttpRequest next = pipelined.poll();
+        Request next = pipelined.poll();
         if (next != null) {
             onRequest(ctx, next);
         }

@@ -31,7 +31,7 @@ public record PortLimits(
         int ioThreads) {
     private static final int MIB = 1 << 20;
 
-    /** The bounds of the reliability goals and, for messages, of PD. */
+    /** Returns the limits of LIMITS.md. Messages may be as large as in PD if the heap allows it. */
     public static PortLimits defaults() {
         return new PortLimits(
                 10_000,
@@ -40,7 +40,7 @@ public record PortLimits(
                 Duration.ofMinutes(3),
                 64 << 10,
                 16 * MIB,
-                150 * MIB + (512 << 10),
+                (int) Math.min(150 * MIB + (512 << 10), RequestBudget.PROCESS.requestBytesMax()),
                 1_000,
                 Duration.ofSeconds(2),
                 // Half the cores: a loop that serves several connections wakes up less often. With

@@ -25,7 +25,10 @@ import java.util.Optional;
 public final class WireStream {
     static final Attributes.Key<WireStreams> CONNECTION = Attributes.Key.create("wire-streams");
 
-    private static final int PREFIX_BYTES = 5;
+    private static final int PREFIX_BYTES = MessageBoundaries.PREFIX_BYTES;
+
+    /** Larger messages go through gRPC, where the {@link RequestBudget} applies to them. */
+    private static final int TAKEN_BYTES_MAX = 64 << 10;
 
     /**
      * The window of a stream whose messages are put aside. gRPC widens it up to 8 MiB, and what a
@@ -66,11 +69,7 @@ public final class WireStream {
     private int early;
 
     /** Messages that gRPC has got, the last one perhaps not whole. */
-    private long passed;
-
-    private int prefixSeen;
-    private int length;
-    private long bodyMissing;
+    private final MessageBoundaries passed = new MessageBoundaries();
 
     WireStream(
             ChannelHandlerContext context,
@@ -84,7 +83,7 @@ public final class WireStream {
         this.encoder = encoder;
         this.stream = stream;
         this.bytes = bytes;
-        this.sizeMax = sizeMax;
+        this.sizeMax = Math.min(sizeMax, TAKEN_BYTES_MAX);
         this.backlog = Backlog.of(context.executor());
     }
 
@@ -112,7 +111,7 @@ public final class WireStream {
      * @param delivered messages that gRPC has delivered so far
      */
     public void read(long delivered, Reader taker) {
-        if (passed == delivered && prefixSeen == 0 && bodyMissing == 0) {
+        if (passed.isAfter(delivered)) {
             reader = taker;
             whole = false;
         }
@@ -120,7 +119,7 @@ public final class WireStream {
 
     /**
      * Lets {@code taker} have all messages of a call that has just begun, however they are cut into
-     * frames. It must take each; only compressed ones go to gRPC.
+     * frames. It must take each; a compressed or large one, and all after it, go to gRPC.
      */
     public void readAll(Reader taker) {
         reader = taker;
@@ -227,7 +226,7 @@ public final class WireStream {
         return false;
     }
 
-    /** Whether a message that could not be taken is compressed or too large: gRPC refuses it. */
+    /** Whether a message that could not be taken is compressed or large. */
     private boolean isForGrpc(ByteBuf data) {
         int at = data.readerIndex();
         return data.getByte(at) != 0
@@ -255,20 +254,6 @@ public final class WireStream {
 
     /** Notes what gRPC gets, to know where messages begin. */
     void pass(ByteBuf data) {
-        int at = data.readerIndex();
-        while (at < data.writerIndex()) {
-            if (bodyMissing > 0) {
-                long step = Math.min(bodyMissing, data.writerIndex() - at);
-                bodyMissing -= step;
-                at += (int) step;
-                continue;
-            }
-            length = length << Byte.SIZE | data.getUnsignedByte(at++);
-            if (++prefixSeen == PREFIX_BYTES) {
-                prefixSeen = 0;
-                bodyMissing = Integer.toUnsignedLong(length);
-                passed++;
-            }
-        }
+        passed.advance(data);
     }
 }

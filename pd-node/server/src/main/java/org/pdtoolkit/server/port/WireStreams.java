@@ -3,7 +3,9 @@ package org.pdtoolkit.server.port;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -18,6 +20,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler grpc;
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
+    private final Http2Connection.PropertyKey inboundKey;
     private final ByteCount bytes;
     private final int sizeMax;
     private final ProbePacer probes = new ProbePacer();
@@ -34,7 +37,21 @@ final class WireStreams extends Http2FrameListenerDecorator {
         this.key = connection.newKey();
         this.bytes = bytes;
         this.sizeMax = sizeMax;
+        this.inboundKey = connection.newKey();
+        connection.addListener(
+                new Http2ConnectionAdapter() {
+                    @Override
+                    public void onStreamClosed(Http2Stream stream) {
+                        Inbound inbound = stream.removeProperty(inboundKey);
+                        if (inbound != null) {
+                            inbound.buffer().release();
+                        }
+                    }
+                });
     }
+
+    /** Accounts for the incomplete message of a stream. */
+    private record Inbound(MessageBoundaries boundaries, RequestBudget.Buffer buffer) {}
 
     /**
      * Puts itself between the frames of a connection and gRPC.
@@ -67,6 +84,11 @@ final class WireStreams extends Http2FrameListenerDecorator {
                 new WireStream(context, grpc.encoder(), starting, bytes, sizeMax, probes);
         starting.setProperty(key, stream);
         return stream;
+    }
+
+    /** Returns what {@link #starting} has given to the call that is being started, or null. */
+    WireStream started() {
+        return starting == null ? null : starting.getProperty(key);
     }
 
     @Override
@@ -102,6 +124,9 @@ final class WireStreams extends Http2FrameListenerDecorator {
             ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
             throws Http2Exception {
         Http2Stream stream = connection.stream(streamId);
+        if (stream != null) {
+            account(stream, data);
+        }
         WireStream wire = stream == null ? null : stream.getProperty(key);
         if (wire == null) {
             return super.onDataRead(ctx, streamId, data, padding, endOfStream);
@@ -112,5 +137,19 @@ final class WireStreams extends Http2FrameListenerDecorator {
         }
         wire.pass(data);
         return taken + super.onDataRead(ctx, streamId, data, padding, endOfStream);
+    }
+
+    /** Resets the stream if its message cannot be buffered; clients see RESOURCE_EXHAUSTED. */
+    private void account(Http2Stream stream, ByteBuf data) throws Http2Exception {
+        Inbound inbound = stream.getProperty(inboundKey);
+        if (inbound == null) {
+            inbound = new Inbound(new MessageBoundaries(), RequestBudget.PROCESS.buffer());
+            stream.setProperty(inboundKey, inbound);
+        }
+        inbound.boundaries().advance(data);
+        if (!inbound.buffer().resize(inbound.boundaries().incompleteBytes())) {
+            throw Http2Exception.streamError(
+                    stream.id(), Http2Error.ENHANCE_YOUR_CALM, "too many large requests");
+        }
     }
 }

@@ -22,6 +22,8 @@ import org.pdtoolkit.server.port.PlainBytes;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
 import org.pdtoolkit.server.tls.TlsContexts;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
+import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 
 /**
  * Passes every gRPC call on to a member, whatever its service: messages are bytes here.
@@ -154,8 +156,20 @@ final class GrpcForwarder extends HandlerRegistry {
                         .setFullMethodName(path)
                         .setRequestMarshaller(PlainBytes.INSTANCE)
                         .setResponseMarshaller(PlainBytes.INSTANCE)
+                        .setSchemaDescriptor(parsedSchema(path))
                         .build();
         return ServerMethodDefinition.create(method, this::start);
+    }
+
+    /**
+     * Returns the schema of a request that the proxy parses, so that the port counts its values.
+     */
+    private Object parsedSchema(String method) {
+        return switch (settings.readOnly() ? RpcTable.kind(method) : Kind.READ) {
+            case TXN -> KVGrpc.getTxnMethod().getSchemaDescriptor();
+            case ALARM -> MaintenanceGrpc.getAlarmMethod().getSchemaDescriptor();
+            case READ, WRITE -> null;
+        };
     }
 
     private ServerCall.Listener<byte[]> start(ServerCall<byte[], byte[]> call, Metadata headers) {

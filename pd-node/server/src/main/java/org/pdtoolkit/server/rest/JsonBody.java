@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.server.port.HttpCall;
 
 /** What requests bring as JSON. All methods throw {@link BadBody} when it is something else. */
@@ -16,9 +15,7 @@ public final class JsonBody {
     public static Object value(HttpCall call) {
         byte[] body = call.body();
         try {
-            Object value = JsonTree.parse(Bytes.wrap(body));
-            checkNumbers(value);
-            return value;
+            return JsonTree.parseRequest(body);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof JsonParseException problem
                     && !(problem instanceof JsonEOFException)) {
@@ -26,19 +23,6 @@ public final class JsonBody {
                 throw new BadBody(words.text(), words.offset());
             }
             throw new BadBody("unexpected end of JSON input", body.length);
-        }
-    }
-
-    /** Go reads numbers as 64-bit ones with a fraction, which go as far as 1.8e308. */
-    private static void checkNumbers(Object value) {
-        if (value instanceof Map<?, ?> fields) {
-            fields.values().forEach(JsonBody::checkNumbers);
-        } else if (value instanceof List<?> items) {
-            items.forEach(JsonBody::checkNumbers);
-        } else if (value instanceof Number number && Double.isInfinite(number.doubleValue())) {
-            throw new BadBody(
-                    "json: cannot unmarshal number " + number + " into Go value of type float64",
-                    0);
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,23 +24,64 @@ import org.pdtoolkit.bytes.Bytes;
  */
 public final class JsonTree {
     private static final int DEPTH_MAX = 64;
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
-                    .build();
+    private static final int REQUEST_STRING_CHARS_MAX = 1 << 20;
 
-    private JsonTree() {}
+    private static final JsonFactory FACTORY =
+            factory(StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
+    private static final JsonFactory REQUEST_FACTORY = factory(REQUEST_STRING_CHARS_MAX);
+
+    private final JsonParser parser;
+    private final boolean request;
+
+    private JsonTree(JsonParser parser, boolean request) {
+        this.parser = parser;
+        this.request = request;
+    }
+
+    private static JsonFactory factory(int stringCharsMax) {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .streamReadConstraints(
+                        StreamReadConstraints.builder()
+                                .maxNestingDepth(DEPTH_MAX)
+                                .maxStringLength(stringCharsMax)
+                                .build())
+                .build();
+    }
 
     /**
      * @throws IllegalArgumentException it is not one JSON value
      */
     public static Object parse(Bytes json) {
-        try (JsonParser parser = FACTORY.createParser(json.toArray())) {
+        return parse(json.toArray(), false);
+    }
+
+    /**
+     * Parses the body of a request. Unlike stored data, a request has limits on its strings and
+     * numbers, and unpaired surrogates become U+FFFD, as in Go.
+     *
+     * @throws BadBody if the body exceeds a limit
+     * @throws IllegalArgumentException if the body is not one JSON value
+     */
+    public static Object parseRequest(byte[] body) {
+        try {
+            return parse(body, true);
+        } catch (IllegalArgumentException e) {
+            if (e.getCause() instanceof StreamConstraintsException limit) {
+                // Jackson's message ends with the name of its own setting.
+                throw new BadBody(
+                        "json: " + limit.getOriginalMessage().replaceAll(", from `.*`", ""), 0);
+            }
+            throw e;
+        }
+    }
+
+    private static Object parse(byte[] json, boolean request) {
+        try (JsonParser parser = (request ? REQUEST_FACTORY : FACTORY).createParser(json)) {
             if (parser.nextToken() == null) {
                 throw new IllegalArgumentException("empty JSON");
             }
-            Object value = read(parser);
+            Object value = new JsonTree(parser, request).read();
             if (parser.nextToken() != null) {
                 throw new JsonParseException(
                         parser, "more than one JSON value", parser.currentTokenLocation());
@@ -50,34 +92,69 @@ public final class JsonTree {
         }
     }
 
-    private static Object read(JsonParser parser) throws IOException {
+    private Object read() throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    String name = parser.currentName();
+                    String name = string(parser.currentName());
                     parser.nextToken();
-                    fields.put(name, read(parser));
+                    fields.put(name, read());
                 }
                 yield fields;
             }
             case START_ARRAY -> {
                 List<Object> items = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    items.add(read(parser));
+                    items.add(read());
                 }
                 yield items;
             }
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> string(parser.getText());
             case VALUE_NUMBER_INT -> {
                 BigInteger number = parser.getBigIntegerValue();
-                yield number.bitLength() < Long.SIZE ? (Object) number.longValue() : number;
+                yield number.bitLength() < Long.SIZE ? (Object) number.longValue() : finite(number);
             }
-            case VALUE_NUMBER_FLOAT -> parser.getDecimalValue();
+            case VALUE_NUMBER_FLOAT -> decimal();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             default -> null;
         };
+    }
+
+    private String string(String value) {
+        for (int i = 0; request && i < value.length(); i++) {
+            if (Character.isSurrogate(value.charAt(i))) {
+                int[] repaired =
+                        value.codePoints()
+                                .map(c -> Character.getType(c) == Character.SURROGATE ? 0xFFFD : c)
+                                .toArray();
+                return new String(repaired, 0, repaired.length);
+            }
+        }
+        return value;
+    }
+
+    private BigDecimal decimal() throws IOException {
+        double rounded = Double.parseDouble(parser.getText());
+        if (rounded == 0) {
+            // Exact arithmetic on 1e-999999999 would take hours.
+            return BigDecimal.valueOf(0, 1);
+        }
+        finite(rounded);
+        return parser.getDecimalValue();
+    }
+
+    /** Refuses a request with a number that Go cannot read into a {@code float64}. */
+    private Number finite(Number number) throws IOException {
+        if (request && Double.isInfinite(number.doubleValue())) {
+            throw new BadBody(
+                    "json: cannot unmarshal number "
+                            + parser.getText()
+                            + " into Go value of type float64",
+                    0);
+        }
+        return number;
     }
 
     /**

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.rest;
 
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.ErrorRows;
@@ -10,6 +12,8 @@ import org.pdtoolkit.wire.ErrorRow;
 
 /** The forms in which PD answers. */
 public final class Replies {
+    private static final Logger LOG = LogManager.getLogger(Replies.class);
+
     public static final String JSON = "application/json; charset=UTF-8";
     public static final String JSON_V2 = "application/json; charset=utf-8";
     public static final String TEXT = "text/plain; charset=utf-8";
@@ -96,9 +100,18 @@ public final class Replies {
         if (cause instanceof Refusal refused) {
             return message(refused.row().httpStatus(), refused.getMessage());
         }
+        return message(500, failureText(cause));
+    }
+
+    /** Returns the message of a failure. An exception that only a bug throws is also logged. */
+    public static String failureText(Throwable cause) {
         if (cause instanceof PlacementException refused) {
-            return message(500, ErrorRows.text(refused));
+            return ErrorRows.text(refused);
         }
-        return message(500, String.valueOf(cause.getMessage()));
+        boolean fromJdk = cause.getClass().getName().startsWith("java.");
+        if (cause instanceof Error || fromJdk && cause instanceof RuntimeException) {
+            LOG.error("request handler failed", cause);
+        }
+        return String.valueOf(cause.getMessage());
     }
 }

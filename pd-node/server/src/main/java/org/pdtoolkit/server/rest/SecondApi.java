@@ -9,11 +9,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.server.errors.ErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
@@ -73,11 +71,7 @@ public final class SecondApi {
                     refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
                     GoJson.compact(refused.getMessage()));
         }
-        return message(
-                500,
-                cause instanceof PlacementException refused
-                        ? ErrorRows.text(refused)
-                        : String.valueOf(cause.getMessage()));
+        return message(500, Replies.failureText(cause));
     }
 
     /**
@@ -93,7 +87,9 @@ public final class SecondApi {
         }
         Object value;
         try {
-            value = JsonTree.parse(Bytes.wrap(call.body()));
+            value = JsonTree.parseRequest(call.body());
+        } catch (BadBody e) {
+            throw unread(e.getMessage());
         } catch (IllegalArgumentException e) {
             throw unread(
                     e.getCause() instanceof JsonParseException problem

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.BadBody;
 import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
@@ -80,6 +81,10 @@ public final class Audit {
         private final String[] subject;
 
         private final Map<String, Object> record;
+
+        /** The subject's path and query, computed once because it may need the body parsed. */
+        private String subjectTarget;
+
         private Object before;
         private String note = "";
 
@@ -109,7 +114,10 @@ public final class Audit {
         }
 
         private CompletionStage<Void> finish(HttpReply reply) {
-            String result = text(Differences.parsed(reply.body()));
+            String result =
+                    reply.body().length > PAGE_BYTES_MAX
+                            ? beginning(reply.body())
+                            : text(Differences.parsed(reply.body()));
             return readSubject()
                     .thenCompose(after -> store(reply.status(), result, changes(after)));
         }
@@ -131,12 +139,19 @@ public final class Audit {
                 return CompletableFuture.completedFuture(null);
             }
             return CompletableFuture.completedFuture(subject[0])
-                    .thenApply(path -> ApiRoute.filled(path, this::segment))
-                    // The query may name the keyspace.
-                    .thenApply(path -> path.contains("?") ? path : path + "?" + call.rawQuery())
+                    .thenApply(this::subjectTarget)
                     .thenCompose(target -> router.read(call, target))
                     .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .handleAsync((reply, failure) -> state(reply), executor);
+        }
+
+        private String subjectTarget(String template) {
+            if (subjectTarget == null) {
+                String path = ApiRoute.filled(template, this::segment);
+                // The query may name the keyspace.
+                subjectTarget = path.contains("?") ? path : path + "?" + call.rawQuery();
+            }
+            return subjectTarget;
         }
 
         private Object state(HttpReply reply) {
@@ -161,11 +176,21 @@ public final class Audit {
             if (place >= 0) {
                 return call.rawPath().split("/")[place];
             }
-            Object value =
-                    Differences.parsed(call.body()) instanceof Map<?, ?> body
-                            ? body.get(name)
-                            : null;
-            return URLEncoder.encode(text(value), StandardCharsets.UTF_8).replace("+", "%20");
+            return URLEncoder.encode(text(bodyField(name)), StandardCharsets.UTF_8)
+                    .replace("+", "%20");
+        }
+
+        /** Returns a string or number of the body, or null. */
+        private Object bodyField(String name) {
+            try {
+                Object value =
+                        JsonTree.parseRequest(call.body()) instanceof Map<?, ?> body
+                                ? body.get(name)
+                                : null;
+                return value instanceof String || value instanceof Number ? value : null;
+            } catch (IllegalArgumentException | BadBody malformed) {
+                return null;
+            }
         }
 
         private List<Object> changes(Object after) {
@@ -210,7 +235,7 @@ public final class Audit {
         record.put("via", forwarded ? (address + " " + call.certificateName()).strip() : "");
         record.put("method", call.method());
         record.put("target", cut(call.target(), TEXT_CHARS_MAX));
-        record.put("body", cut(new String(call.body(), StandardCharsets.UTF_8), TEXT_CHARS_MAX));
+        record.put("body", beginning(call.body()));
         return record;
     }
 
@@ -225,6 +250,12 @@ public final class Audit {
 
     private static String text(Object value) {
         return value instanceof String text ? text : JsonTree.encode(value).toUtf8();
+    }
+
+    /** Decodes only as much of a body as a record keeps. */
+    private static String beginning(byte[] body) {
+        int length = Math.min(body.length, 4 * (TEXT_CHARS_MAX + 1));
+        return cut(new String(body, 0, length, StandardCharsets.UTF_8), TEXT_CHARS_MAX);
     }
 
     private static String cut(String text, int charsMax) {

@@ -9,7 +9,6 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
-import org.pdtoolkit.server.errors.ErrorRows;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.BadBody;
 import org.pdtoolkit.server.rest.Page;
@@ -90,9 +89,7 @@ final class ClusterRoutes {
         if (isMissing(cause)) {
             return ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED.namedText();
         }
-        return cause instanceof PlacementException refused
-                ? ErrorRows.text(refused)
-                : String.valueOf(cause.getMessage());
+        return Replies.failureText(cause);
     }
 
     /** PD has the same words for a follower that was asked to answer by itself. */
