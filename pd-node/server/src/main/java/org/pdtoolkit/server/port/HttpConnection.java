@@ -43,6 +43,7 @@ import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.server.tls.CommonName;
+import org.pdtoolkit.server.work.FailureLog;
 
 /**
  * An HTTP/1.1 connection: hands complete requests, one at a time, to the {@link HttpHandler} and
@@ -274,7 +275,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             LOG.debug("request given up: its client has gone", failure);
             write(ctx, HttpReply.of(CLIENT_GONE, TEXT, "context canceled\n"), true);
         } else if (failure != null) {
-            LOG.error("request handler failed", failure);
+            FailureLog.record("http", failure);
             write(ctx, HttpReply.of(500, TEXT, "internal error\n"), false);
         } else {
             write(ctx, reply, false);

@@ -11,9 +11,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.server.port.LimitedMarshaller.Deferred;
+import org.pdtoolkit.server.work.FailureLog;
 
 /**
  * A gRPC call whose requests are subject to the {@link RequestBudget}.
@@ -26,7 +25,6 @@ import org.pdtoolkit.server.port.LimitedMarshaller.Deferred;
  * <p>Thread: events come from the network loop; the service may respond from any thread.
  */
 final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
-    private static final Logger LOG = LogManager.getLogger(LimitedCall.class);
 
     private final RequestBudget budget;
     private final Context context = Context.current();
@@ -134,7 +132,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
                 }
             }
         }
-        event.run();
+        runGuarded(event);
     }
 
     /** An event that suspends the queue until its request has been delivered. */
@@ -186,7 +184,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
         return event;
     }
 
-    /** Off the network loop, gRPC does not catch what a service throws. */
+    /** Runs an event, and ends the call if the service throws. */
     private void runGuarded(Runnable event) {
         try {
             event.run();
@@ -196,7 +194,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     }
 
     private void fail(Throwable failure) {
-        LOG.error("{} failed", getMethodDescriptor().getFullMethodName(), failure);
+        FailureLog.record("grpc", failure);
         refuse(Status.INTERNAL.withDescription("internal error; see the server's log"));
     }
 

@@ -28,7 +28,7 @@ public final class WireStream {
     private static final int PREFIX_BYTES = MessageBoundaries.PREFIX_BYTES;
 
     /** Larger messages go through gRPC, where the {@link RequestBudget} applies to them. */
-    private static final int TAKEN_BYTES_MAX = 64 << 10;
+    private static final int TAKEN_BYTES_MAX = 256 << 10;
 
     /**
      * The window of a stream whose messages are put aside. gRPC widens it up to 8 MiB, and what a

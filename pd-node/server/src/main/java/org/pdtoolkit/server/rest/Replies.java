@@ -1,18 +1,16 @@
 package org.pdtoolkit.server.rest;
 
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.ErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.work.FailureLog;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 
 /** The forms in which PD answers. */
 public final class Replies {
-    private static final Logger LOG = LogManager.getLogger(Replies.class);
 
     public static final String JSON = "application/json; charset=UTF-8";
     public static final String JSON_V2 = "application/json; charset=utf-8";
@@ -103,14 +101,14 @@ public final class Replies {
         return message(500, failureText(cause));
     }
 
-    /** Returns the message of a failure. An exception that only a bug throws is also logged. */
+    /** Returns the message of a failure. An exception that only a bug throws is also recorded. */
     public static String failureText(Throwable cause) {
         if (cause instanceof PlacementException refused) {
             return ErrorRows.text(refused);
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
         if (cause instanceof Error || fromJdk && cause instanceof RuntimeException) {
-            LOG.error("request handler failed", cause);
+            FailureLog.record("http", cause);
         }
         return String.valueOf(cause.getMessage());
     }

@@ -140,7 +140,7 @@ class WireStreamTest {
         ByteBuf all = Unpooled.buffer();
         // Several times what the client may send ahead, and one message that alone is more.
         for (int i = 0; i < 2_000; i++) {
-            int size = i == 1_000 ? 3 << 20 : 1 + random.nextInt(1 << random.nextInt(13));
+            int size = i == 1_000 ? 256 << 10 : 1 + random.nextInt(1 << random.nextInt(13));
             byte[] message = new byte[size];
             message[0] = (byte) i;
             sent.add(text(message));

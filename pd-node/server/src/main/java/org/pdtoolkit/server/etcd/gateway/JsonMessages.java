@@ -29,11 +29,18 @@ import java.util.List;
 public final class JsonMessages {
     private static final int DEPTH_MAX = 200;
 
+    /** protobuf's JSON parser needs more memory per value than the client port allows for. */
+    private static final int TOKENS_MAX = 300_000;
+
+    /** The requests of a stream are all sent at once, without flow control. */
+    private static final int MESSAGES_MAX = 10_000;
+
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
                     .streamReadConstraints(
                             StreamReadConstraints.builder()
                                     .maxNestingDepth(DEPTH_MAX)
+                                    .maxTokenCount(TOKENS_MAX)
                                     // The port bounds the body.
                                     .maxStringLength(Integer.MAX_VALUE)
                                     .build())
@@ -67,7 +74,12 @@ public final class JsonMessages {
     static <T extends Message> List<T> all(MethodDescriptor<T, ?> method, byte[] body)
             throws BadBodyException {
         List<T> messages = new ArrayList<>(1);
-        for (String value : values(body, Integer.MAX_VALUE)) {
+        List<String> values = values(body, MESSAGES_MAX + 1);
+        if (values.size() > MESSAGES_MAX) {
+            throw new BadBodyException(
+                    "the body has more than " + MESSAGES_MAX + " requests; split it", null);
+        }
+        for (String value : values) {
             messages.add(parse(prototype(method), value));
         }
         return messages;
@@ -98,7 +110,7 @@ public final class JsonMessages {
         List<String> values = new ArrayList<>(1);
         try (JsonParser json = FACTORY.createParser(body)) {
             while (values.size() < valuesMax && json.nextToken() != null) {
-                StringWriter text = new StringWriter(body.length);
+                StringWriter text = new StringWriter();
                 try (JsonGenerator copy = FACTORY.createGenerator(text)) {
                     copy.copyCurrentStructure(json);
                 }

@@ -9,13 +9,12 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.ErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.grpc.UnaryEnd;
+import org.pdtoolkit.server.work.FailureLog;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -33,7 +32,7 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
  */
 final class UnaryCall<Q extends Message, A extends Message>
         implements ServerCalls.UnaryMethod<Q, A> {
-    private static final Logger LOG = LogManager.getLogger(UnaryCall.class);
+
     private static final String HEADER = "header";
 
     private final PdChecks checks;
@@ -130,7 +129,7 @@ final class UnaryCall<Q extends Message, A extends Message>
 
     /** An unexpected failure, in the form in which PD lets them through. */
     static Status internal(Throwable cause) {
-        LOG.error("call failed", cause);
+        FailureLog.record("grpc", cause);
         return Status.UNKNOWN.withDescription(String.valueOf(cause.getMessage()));
     }
 }
