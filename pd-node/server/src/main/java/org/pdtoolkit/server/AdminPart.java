@@ -1,7 +1,5 @@
 package org.pdtoolkit.server;
 
-import org.pdtoolkit.server.pd.settings.FileSettings;
-import org.pdtoolkit.server.pd.settings.SettingsSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +73,6 @@ final class AdminPart implements Part {
     private final BooleanSupplier regionsKnown;
     private final ReplicatedConfig config;
     private final ControllerSettings controller;
-    private final SettingsSeed seed;
     private final NodeView standard = new NodeView(standardConfig(), () -> "info");
     private final TemporarySettings temporary;
     private final BackgroundPool readers = new BackgroundPool("pages", READERS, WAITING_MAX);
@@ -90,12 +87,6 @@ final class AdminPart implements Part {
         this.timestamps = cluster.timestamps();
         this.regionsKnown = cluster::knowsRegions;
         controller = new ControllerSettings(placement.kv());
-        seed =
-                new SettingsSeed(
-                        placement.store(),
-                        placement.kv()::key,
-                        new FileSettings(node.config().clusterSettings()));
-        placement.driver().requires(seed);
         temporary = cluster.temporarySettings();
         hotHistory =
                 new HotHistory(
@@ -195,7 +186,6 @@ final class AdminPart implements Part {
 
     @Override
     public void start() {
-        seed.logDifferences(() -> founded.clusterId() != 0, node.threads().timer());
         node.threads()
                 .every(
                         CLEAN,

@@ -1,5 +1,9 @@
 package org.pdtoolkit.server;
 
+import org.pdtoolkit.server.rest.Replies;
+import org.pdtoolkit.server.port.HttpHandler;
+import org.pdtoolkit.server.port.Keepalive;
+import org.pdtoolkit.server.config.EtcdKeys;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -30,6 +34,7 @@ import org.pdtoolkit.server.tls.TlsFiles;
 record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServices> pd)
         implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(ClientFront.class);
+    private static final int STREAMS_MAX = 100_000;
 
     /** Opens the port. */
     static ClientFront open(NodeSetup node, Parts parts) {
@@ -58,11 +63,12 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                                 config.hostWhitelist(),
                                 tls.isPresent() && (!split || httpTls.isPresent())),
                         parts.offers(Part::pages),
-                        new JsonGateway(local.channel(), local.executor()),
+                        gateway(config, local),
                         parts.placement().map(leader -> pdApi(node, leader)));
         PortContent content =
                 PortContent.of(services, http)
-                        .tracedBy(calls, new ByteCount(calls::received, calls::sent));
+                        .tracedBy(calls, new ByteCount(calls::received, calls::sent))
+                        .withKeepalive(keepalive(config));
         PortContent there = split && config.etcdOnly() ? content.only(Traffic.GRPC) : content;
         List<ClientPort> ports = new ArrayList<>();
         ports.add(port(node, config.clientUrls(), tls, there));
@@ -78,6 +84,30 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
         return new ClientFront(ports, local, pd);
     }
 
+    private static HttpHandler gateway(NodeConfig config, LocalServices local) {
+        return config.find(EtcdKeys.ENABLE_GRPC_GATEWAY).orElseThrow()
+                ? new JsonGateway(local.channel(), local.executor())
+                : call ->
+                        CompletableFuture.completedFuture(
+                                Replies.plain(404, "404 page not found\n"));
+    }
+
+    private static Keepalive keepalive(NodeConfig config) {
+        return new Keepalive(
+                config.find(EtcdKeys.GRPC_KEEPALIVE_MIN_TIME).orElseThrow(),
+                config.find(EtcdKeys.GRPC_KEEPALIVE_INTERVAL).orElseThrow(),
+                config.find(EtcdKeys.GRPC_KEEPALIVE_TIMEOUT).orElseThrow());
+    }
+
+    private static PortLimits limits(NodeConfig config) {
+        PortLimits limits = config.etcdOnly() ? EtcdPart.portLimits(config) : PortLimits.defaults();
+        long streams = config.find(EtcdKeys.MAX_CONCURRENT_STREAMS).orElseThrow();
+        return streams == 0
+                ? limits
+                : limits.forMessages(
+                        limits.messageBytesMax(), (int) Math.min(streams, STREAMS_MAX));
+    }
+
     /** PD's clients want an answer from the first moment on; etcd's wait for the member. */
     private static ClientPort port(
             NodeSetup node, List<URI> urls, Optional<TlsFiles> tls, PortContent content) {
@@ -87,7 +117,7 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                         PdNode.addresses(urls),
                         tls,
                         content,
-                        waits ? EtcdPart.portLimits(node.config()) : PortLimits.defaults(),
+                        limits(node.config()),
                         waits ? node.runtime().ready() : CompletableFuture.completedFuture(null));
         if (urls.stream().anyMatch(url -> url.getPort() == 0)) {
             LOG.info("the system has chosen the port for clients: {}", port.addresses());

@@ -140,6 +140,12 @@ class StricterTlsTest {
                     cipher-suites=AES_256                                | bob    | AES_256 | true
                     cipher-suites=AES_256                                | bob    | AES_128 | false
                     cipher-suites=AES_256                                | bob    | TLSv1.3 | true
+                    # PD applies its list to clients if it has more than one name.
+                    cert-allowed-cn=carol,alice                          | alice  |         | true
+                    cert-allowed-cn=carol,alice                          | bob    |         | false
+                    cert-allowed-cn=carol,alice                          | node   |         | true
+                    cert-allowed-cn=node                                 | bob    |         | true
+                    peer-cert-allowed-cn=carol,alice                     | bob    |         | true
                     # What is asked of members is nothing to clients.
                     peer-cert-allowed-cn=alice                           | bob    |         | true
                     """)

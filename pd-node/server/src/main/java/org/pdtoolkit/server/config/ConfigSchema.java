@@ -589,6 +589,10 @@ public final class ConfigSchema {
                                     + " says so.")
                     .into(LIST::add);
 
+    static {
+        LIST.addAll(EtcdKeys.ROWS);
+    }
+
     // ---- Proxy mode
 
     public static final ConfigKey<String> PROXY =

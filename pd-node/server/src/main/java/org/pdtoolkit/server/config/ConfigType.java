@@ -265,6 +265,24 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
         return duration(leastMillis, mostMillis, true);
     }
 
+    /**
+     * A duration of up to a year, or a bare number of nanoseconds as in etcd's YAML.
+     *
+     * @param standard the duration that 0 stands for
+     */
+    static ConfigType<Long> durationOrNanos(String standard) {
+        ConfigType<Long> duration = duration(0, 365 * 86_400_000L);
+        return new ConfigType<>(
+                duration.placeholder(),
+                duration.bounds(),
+                text -> {
+                    long millis =
+                            duration.parser()
+                                    .parse(Quantity.isWholeNumber(text) ? text + "ns" : text);
+                    return millis == 0 ? Quantity.parseMillis(standard) : millis;
+                });
+    }
+
     /** Any duration; the code that uses it keeps to the bounds, as PD does. */
     static ConfigType<Long> durationWithin(long leastMillis, long mostMillis) {
         return new ConfigType<>(

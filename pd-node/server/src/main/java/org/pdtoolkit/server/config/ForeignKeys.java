@@ -30,9 +30,7 @@ final class ForeignKeys {
 
     private static final Set<String> ETCD_SWITCHES =
             Set.of(
-                    "debug",
                     "peer-client-cert-auth",
-                    "enable-grpc-gateway",
                     "enable-log-rotation",
                     "enable-pprof",
                     "enable-v2",
@@ -80,16 +78,10 @@ final class ForeignKeys {
                     "downgrade-check-time",
                     "enable-v2v3",
                     "feature-gates",
-                    "grpc-keepalive-interval",
-                    "grpc-keepalive-min-time",
-                    "grpc-keepalive-timeout",
                     "listen-metrics-urls",
-                    "log-output",
-                    "log-outputs",
                     "log-package-levels",
                     "log-rotation-config-json",
                     "logger",
-                    "max-concurrent-streams",
                     "max-snapshots",
                     "max-txn-ops",
                     "max-wals",
@@ -128,7 +120,6 @@ final class ForeignKeys {
                     Map.entry(
                             "",
                             "enable-dashboard enable-dynamic-config"
-                                    + " enable-grpc-gateway"
                                     + " max-concurrent-tso-proxy-streamings namespace-classifier"
                                     + " tso-proxy-recv-from-client-timeout"),
                     Map.entry("labels", "*"),

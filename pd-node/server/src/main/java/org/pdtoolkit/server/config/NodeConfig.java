@@ -429,6 +429,9 @@ public final class NodeConfig {
 
     /** Least severe level to log: debug, info, warn, error or fatal. */
     public String logLevel() {
+        if (get(EtcdKeys.DEBUG)) {
+            return "debug";
+        }
         return switch (get(ConfigSchema.LOG_LEVEL)) {
             case "warning" -> "warn";
             case "panic", "dpanic" -> "fatal";
@@ -438,7 +441,7 @@ public final class NodeConfig {
 
     /** Log file; empty means standard error. */
     public Optional<Path> logFile() {
-        return find(ConfigSchema.LOG_FILE);
+        return find(ConfigSchema.LOG_FILE).or(() -> EtcdKeys.logFile(this));
     }
 
     /** {@code text} or {@code json}. */

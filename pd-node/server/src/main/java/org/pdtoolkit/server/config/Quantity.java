@@ -17,6 +17,7 @@ public final class Quantity {
     private static final Pattern SIZE =
             Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgtp]?)(i?b)?", Pattern.CASE_INSENSITIVE);
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,18}");
+    private static final int CHARS_MAX = 100;
     private static final String SIZE_LETTERS = "kmgtp";
 
     /** Nanoseconds in a unit; the longest unit first, which is the order for output. */
@@ -53,6 +54,7 @@ public final class Quantity {
     }
 
     private static BigDecimal millis(String text) throws ConfigValueException {
+        checkLength(text);
         if (text.equals("0")) {
             return BigDecimal.ZERO;
         }
@@ -82,6 +84,14 @@ public final class Quantity {
         return millis;
     }
 
+    /** Parsing a decimal number takes time quadratic in its length. */
+    private static void checkLength(String text) throws ConfigValueException {
+        if (text.length() > CHARS_MAX) {
+            throw new ConfigValueException(
+                    "expected at most " + CHARS_MAX + " characters, got " + text.length());
+        }
+    }
+
     /** The shortest exact text in h, m, s and ms: {@code 90000} is {@code 1m30s}. */
     static String formatMillis(long millis) {
         if (millis == 0) {
@@ -100,6 +110,7 @@ public final class Quantity {
     }
 
     public static long parseBytes(String text) throws ConfigValueException {
+        checkLength(text);
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
             throw new ConfigValueException(

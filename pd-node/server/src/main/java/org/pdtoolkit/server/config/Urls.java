@@ -12,7 +12,7 @@ import org.pdtoolkit.kv.group.MemberUrl;
 final class Urls {
     private static final Pattern IPV4 =
             Pattern.compile("(25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
-    private static final Pattern DOMAIN = Pattern.compile("/[^\\s/.]+(\\.[^\\s/.]+)*\\.?");
+    private static final Pattern DOMAIN = Pattern.compile("/[^\\s/.]++(?:\\.[^\\s/.]++)*+\\.?");
     private static final int PORT_MAX = 65535;
 
     private Urls() {}

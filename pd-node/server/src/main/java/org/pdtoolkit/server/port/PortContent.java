@@ -22,7 +22,8 @@ public record PortContent(
         List<ServerTransportFilter> filters,
         HttpHandler http,
         Traffic traffic,
-        ByteCount bytes) {
+        ByteCount bytes,
+        Keepalive keepalive) {
     public PortContent {
         services = List.copyOf(services);
         tracers = List.copyOf(tracers);
@@ -37,7 +38,8 @@ public record PortContent(
                 List.of(),
                 http,
                 Traffic.ALL,
-                ByteCount.NONE);
+                ByteCount.NONE,
+                Keepalive.DEFAULT);
     }
 
     /**
@@ -54,16 +56,22 @@ public record PortContent(
                 List.of(filter),
                 http,
                 Traffic.ALL,
-                ByteCount.NONE);
+                ByteCount.NONE,
+                Keepalive.DEFAULT);
     }
 
     /** The same with something that is told of every gRPC call, and of what passes gRPC by. */
     public PortContent tracedBy(ServerStreamTracer.Factory tracer, ByteCount passing) {
-        return new PortContent(services, others, List.of(tracer), filters, http, traffic, passing);
+        return new PortContent(
+                services, others, List.of(tracer), filters, http, traffic, passing, keepalive);
     }
 
     /** The same for addresses that are not for everything. */
     public PortContent only(Traffic wanted) {
-        return new PortContent(services, others, tracers, filters, http, wanted, bytes);
+        return new PortContent(services, others, tracers, filters, http, wanted, bytes, keepalive);
+    }
+
+    public PortContent withKeepalive(Keepalive pings) {
+        return new PortContent(services, others, tracers, filters, http, traffic, bytes, pings);
     }
 }

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  */
 public record PemFile(String name, List<Block> blocks) {
     private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-[^-]+)*)-----END \\1-----");
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*+(?:-[^-]++)*+)-----END \\1-----");
 
     /** Lines such as {@code Proc-Type: 4,ENCRYPTED} in front of the content. */
     private static final Pattern HEADERS = Pattern.compile("(?m)^[A-Za-z-]+:.*$");

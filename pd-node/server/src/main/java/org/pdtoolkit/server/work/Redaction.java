@@ -19,9 +19,9 @@ public enum Redaction {
         current = mode;
     }
 
-    /** Returns whether this process hides or marks user data. */
-    public static boolean isOn() {
-        return current != OFF;
+    /** Returns the mode of this process. */
+    public static Redaction current() {
+        return current;
     }
 
     /** Returns user data in the form in which this process logs it. */
@@ -29,7 +29,8 @@ public enum Redaction {
         return current.apply(String.valueOf(data));
     }
 
-    String apply(String data) {
+    /** Returns user data in the form of this mode. */
+    public String apply(String data) {
         return switch (this) {
             case OFF -> data;
             case ON -> "?";

@@ -274,7 +274,7 @@ class AsWrittenTest {
         assertEquals(Optional.of(files.certificate()), start.config().security().cert());
         assertEquals(files.authority(), start.config().peerSecurity().caCert());
         assertEquals(
-                List.of("accepted without effect in this version: --log-outputs, --enable-pprof"),
+                List.of("accepted without effect in this version: --enable-pprof"),
                 start.warnings().stream().filter(w -> w.contains("accepted")).toList());
     }
 

@@ -93,7 +93,7 @@ class OriginalsTest {
         assertEquals(
                 List.of(
                         "accepted without effect in this version:"
-                                + " --enable-pprof, --logger, --log-outputs,"
+                                + " --enable-pprof, --logger,"
                                 + " --experimental-compact-hash-check-enabled"),
                 start.warnings());
     }

@@ -95,7 +95,7 @@ public final class AuditLog {
      * @return completes, never exceptionally, when it is stored or given up
      */
     synchronized CompletableFuture<Void> append(Map<String, Object> record) {
-        LOG.info("audit: {}", JsonTree.encode(redacted(record)).toUtf8());
+        LOG.info("audit: {}", JsonTree.encode(redacted(record, Redaction.current())).toUtf8());
         if (!limiter.enter(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
@@ -118,8 +118,8 @@ public final class AuditLog {
     }
 
     /** Returns the record for the log. Paths, bodies and results may contain region keys. */
-    private static Map<String, Object> redacted(Map<String, Object> record) {
-        if (!Redaction.isOn()) {
+    static Map<String, Object> redacted(Map<String, Object> record, Redaction mode) {
+        if (mode == Redaction.OFF) {
             return record;
         }
         Map<String, Object> redacted = new LinkedHashMap<>(record);
@@ -127,9 +127,9 @@ public final class AuditLog {
             redacted.computeIfPresent(
                     field,
                     (name, value) ->
-                            Redaction.redact(
-                                    value instanceof String
-                                            ? value
+                            mode.apply(
+                                    value instanceof String text
+                                            ? text
                                             : JsonTree.encode(value).toUtf8()));
         }
         return redacted;

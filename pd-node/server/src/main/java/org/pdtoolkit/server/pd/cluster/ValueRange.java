@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import org.pdtoolkit.schedule.rule.RuleLimits;
 import java.util.function.BiFunction;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.pdtoolkit.wire.ConfigErrors;
 public record ValueRange(
         String description, Predicate<Object> test, UnaryOperator<Object> nearest) {
     private static final int STRING_CHARS_MAX = 4_096;
-    private static final int LABELS_MAX = 64;
+    private static final int LABELS_MAX = RuleLimits.LABELS_MAX;
     private static final int SHOWN_CHARS_MAX = 100;
     private static final Pattern KEYSPACE_NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
     private static final Pattern MODE = Pattern.compile("(?i)majority|dr[-_]auto[-_]sync");

@@ -14,8 +14,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
@@ -31,7 +29,6 @@ import org.pdtoolkit.server.rest.GoNumbers;
 import org.pdtoolkit.server.rest.JsonBody;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Query;
-import org.pdtoolkit.server.rest.RegexpText;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.wire.RequestErrors;
@@ -169,11 +166,7 @@ public final class StorePages implements Pages {
 
     /** A part that matches is enough, whatever its case. */
     static Predicate<String> pattern(String regex) {
-        try {
-            return Pattern.compile("(?i)" + regex).asPredicate();
-        } catch (PatternSyntaxException e) {
-            throw new Refusal(RequestErrors.REGEXP, RegexpText.of("(?i)" + regex, e));
-        }
+        return RequestPattern.compile("(?i)" + regex);
     }
 
     private CompletionStage<HttpReply> labels(HttpCall call, List<String> variables) {

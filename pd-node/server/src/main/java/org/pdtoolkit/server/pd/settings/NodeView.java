@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import org.pdtoolkit.server.config.EtcdKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ public final class NodeView {
         start.put("name", node.name());
         start.put("data-dir", node.dataDir().toAbsolutePath().toString());
         start.put("force-new-cluster", node.forceNewCluster());
-        start.put("enable-grpc-gateway", true);
+        start.put("enable-grpc-gateway", node.find(EtcdKeys.ENABLE_GRPC_GATEWAY).orElseThrow());
         List<String> members = new ArrayList<>();
         node.initialCluster()
                 .forEach((name, urls) -> urls.forEach(url -> members.add(name + "=" + url)));

@@ -118,8 +118,8 @@ public final class ReplicatedConfig {
 
     /** The standard rule says the same as the settings, unless somebody has changed it. */
     private void changeRule(Settings old, Settings next, RuleSet rules, Change.Writes writes) {
-        Rule before = standard(old);
-        Rule after = standard(next);
+        Rule before = RuleSet.standardRule(old);
+        Rule after = RuleSet.standardRule(next);
         if (after.equals(before)) {
             return;
         }
@@ -141,11 +141,6 @@ public final class ReplicatedConfig {
                                         after.isolationLevel()))
                         .done(unixMillis.getAsLong() / 1_000);
         RuleRecords.write(changed, cluster.records(), writes);
-    }
-
-    private static Rule standard(Settings settings) {
-        return RuleSet.standard(settings)
-                .get(RuleSet.STANDARD_RULE.groupId(), RuleSet.STANDARD_RULE.id());
     }
 
     /**

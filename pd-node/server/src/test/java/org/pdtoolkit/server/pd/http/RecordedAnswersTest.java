@@ -56,10 +56,11 @@ class RecordedAnswersTest {
     private record Step(String request, String answer) {}
 
     /** Three stores and the regions 101 and 102, which all three hold and store 1 leads. */
-    private static final class Session implements AutoCloseable {
+    static final class Session implements AutoCloseable {
         private final ScriptedPlacement placement = new ScriptedPlacement();
         private final TemporarySettings temporary = new TemporarySettings(() -> NOW);
-        private final ScriptedScheduling cluster =
+        final MemoryKv kv = new MemoryKv();
+        final ScriptedScheduling cluster =
                 new ScriptedScheduling(
                         new ConfigRecords(),
                         temporary,
@@ -89,7 +90,6 @@ class RecordedAnswersTest {
             report(102, new KeySpan(Bytes.utf8("k"), Bytes.EMPTY));
             StoreDirectory stores = new StoreDirectory(cluster);
             StoreChanges changes = new StoreChanges(cluster, stores);
-            MemoryKv kv = new MemoryKv();
             ReplicatedConfig config = new ReplicatedConfig(cluster, kv, temporary, () -> NOW);
             NodeView standard = new NodeView(standard(), () -> "info");
             ConfigItems items =
