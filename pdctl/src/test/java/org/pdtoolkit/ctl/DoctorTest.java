@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +85,34 @@ class DoctorTest {
             }
         }
         return findings;
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    ERROR AGE IN MINUTES | RECORD BLOCKS | FOUND           | EXIT
+                    5                    |               | errors warning  | 0
+                    120                  |               |                 | 0
+                    120                  | false         | records warning | 0
+                    120                  | true          | records failed  | 9
+                    """)
+    void showsRecentInternalErrorsAndInvalidRecords(
+            int minutes, Boolean blocks, String found, int exit) {
+        serve(HEALTHY, "", "", store("Up", "60GiB"), NONE);
+        String error =
+                "{\"source\":\"checkers\",\"count\":3,\"last_time\":\"%s\",\"last_error\":\"x\"}"
+                        .formatted(Instant.now().minusSeconds(60L * minutes));
+        String record =
+                blocks == null ? "" : "{\"path\":\"rules/a\",\"blocks_scheduling\":" + blocks + "}";
+        pd.on(
+                API + "admin/failures",
+                200,
+                "{\"internal_errors\":[" + error + "],\"invalid_records\":[" + record + "]}");
+
+        assertEquals(found == null ? List.of() : List.of(found), findings(exit));
     }
 
     @ParameterizedTest

@@ -4,12 +4,31 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.server.work.FailureLog;
 
 class NodeThreadsTest {
+    @Test
+    void anExceptionIsFatalOnTheElectionThreadButNotOnTheRegionsThread() throws Exception {
+        BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
+        RuntimeException bug = new ArithmeticException("planted");
+        Error broken = new InternalError("planted");
+        try (NodeThreads threads = NodeThreads.start(fatal::add)) {
+            threads.regions().execute(() -> { throw bug; });
+            threads.regions().execute(() -> { throw broken; });
+            assertEquals(broken, fatal.poll(20, TimeUnit.SECONDS));
+            assertTrue(FailureLog.entries().stream().anyMatch(entry -> entry.source().equals("regions") && entry.lastError().equals(bug.toString())));
+
+            threads.cluster().execute(() -> { throw bug; });
+            assertEquals(bug, fatal.poll(20, TimeUnit.SECONDS));
+        }
+    }
+
     /** What is repeated asks the Raft member, which closes while the port still needs the timer. */
     @Test
     void nothingIsRepeatedOnceTheNodeBeginsToStop() throws Exception {

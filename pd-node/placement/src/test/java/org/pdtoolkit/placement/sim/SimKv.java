@@ -70,7 +70,11 @@ final class SimKv implements ReplicatedKv {
     @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
         if (OpCheck.readOnly(txn) && OpCheck.serializable(txn) && !node.cut) {
-            return CompletableFuture.completedFuture((OpResult.Txn) store.apply(txn));
+            try {
+                return CompletableFuture.completedFuture((OpResult.Txn) store.apply(txn));
+            } catch (KvException refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
         }
         if (node.refuseWrites && !txn.compares().isEmpty()) {
             return CompletableFuture.failedFuture(new KvException(KvError.TIMEOUT));

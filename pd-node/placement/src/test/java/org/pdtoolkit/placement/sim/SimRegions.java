@@ -18,6 +18,7 @@ import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
@@ -28,6 +29,9 @@ import org.pdtoolkit.schedule.store.StoreInfo;
  * address as text.
  */
 public final class SimRegions implements RecordReader, ClusterListener {
+    /** The one value that is not a record. */
+    public static final Bytes INVALID = Bytes.utf8("invalid");
+
     private final World world;
     private final SimNode node;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -44,6 +48,9 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     /** Records that this node writes when it begins to lead and they are not there. */
     public Map<String, Bytes> required = Map.of();
+
+    /** Gets contained failures; with null they fail the test. */
+    public Failures.Listener onFailure;
 
     SimRegions(
             World world, SimNode node, ReplicatedKv kv, TimeSource time, PlacementDriver driver) {
@@ -102,6 +109,20 @@ public final class SimRegions implements RecordReader, ClusterListener {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        if (value.equals(INVALID)) {
+            throw new IllegalArgumentException("not an address");
+        }
+    }
+
+    @Override
+    public void begun(Scheduling scheduling) {
+        if (onFailure != null) {
+            scheduling.cluster().failures().listener(onFailure);
+        }
+    }
+
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         for (String path : changed) {
             long id = Long.parseUnsignedLong(path.substring(Records.STORES.length()));
@@ -109,6 +130,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
             if (value == null) {
                 into.cluster().stores().remove(id);
             } else {
+                validate(path, value);
                 StoreInfo info = StoreInfo.of(id, value.toUtf8(), Map.of());
                 into.cluster().stores().put(new Store(info));
             }

@@ -30,6 +30,9 @@ public final class SimStore {
     /** Writes so far, to be asserted. */
     public long writes;
 
+    /** A read of more keys is refused, as the real store refuses one of too many bytes. */
+    public int responseKeysMax = Integer.MAX_VALUE;
+
     private static final class LeaseState {
         final long ttlSeconds;
         long expiryNanos;
@@ -100,7 +103,11 @@ public final class SimStore {
         if (op instanceof Op.Range range) {
             List<KeyValue> found = select(range.range());
             long seen = events.isEmpty() ? revision : writeRevision;
-            return new OpResult.Range(seen, found, found.size(), false);
+            int size = range.limit() > 0 ? (int) Math.min(range.limit(), found.size()) : found.size();
+            if (size > responseKeysMax) {
+                throw new KvException(KvError.ANSWER_TOO_LARGE);
+            }
+            return new OpResult.Range(seen, found.subList(0, size), found.size(), size < found.size());
         }
         if (op instanceof Op.Put put) {
             return put(put, writeRevision, events);
@@ -148,7 +155,7 @@ public final class SimStore {
             KeyValue pair = pairs.get(range.key());
             return pair == null ? List.of() : List.of(pair);
         }
-        return pairs.values().stream().filter(pair -> range.contains(pair.key())).toList();
+        return pairs.tailMap(range.key()).values().stream().takeWhile(pair -> range.contains(pair.key())).toList();
     }
 
     private boolean holds(Compare compare) {

@@ -71,6 +71,20 @@ class BadInputTest {
     }
 
     @Test
+    void aDataDirOfPdIsRefusedAndOursIsMarkedAgainstPd() throws IOException {
+        Path data = directory.resolve("pd1").resolve("data");
+        Files.createFile(Files.createDirectories(data.resolve("member/snap")).resolve("db"));
+        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
+            cluster.start();
+            assertEquals(1, cluster.nodes().get(0).await(30));
+            refusedCleanly(cluster.nodes().get(0), "data directory of pd-server or etcd");
+        }
+        assertEquals(List.of("member"), List.of(data.toFile().list()));
+        String marker = "pd1/data/member/wal/0000000000000000-0000000000000000.wal";
+        assertTrue(Files.size(shared.resolve(marker)) > 0);
+    }
+
+    @Test
     void twoNodesOnOneDataDirAreRefused() {
         int port = Ports.free(2);
         NodeProcess second =

@@ -37,9 +37,6 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
 
 /** Most stores are lost for good, and people bring the cluster back with pdctl. */
 class LostStoresTest {
-    /** What Maven packages before this module's tests begin. */
-    private static final Path PDCTL = Path.of("../../pdctl/target/dist/lib").toAbsolutePath();
-
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int REGIONS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
@@ -50,7 +47,7 @@ class LostStoresTest {
     private NodeProcess stores;
 
     private void start(int members, int storeCount, int heartbeatSeconds) {
-        Assumptions.assumeTrue(Files.isDirectory(PDCTL), "pdctl is not packaged: " + PDCTL);
+        Pdctl.assumePackaged();
         cluster = new LocalCluster(Collections.nCopies(members, "file"), directory, List.of());
         cluster.start();
         cluster.awaitLeader(PATIENCE);
@@ -164,31 +161,8 @@ class LostStoresTest {
         return false;
     }
 
-    /** Runs pdctl as a shell would; what it prints follows its exit code. */
     private String pdctl(String... words) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-cp",
-                                PDCTL.normalize() + File.separator + "*",
-                                "org.pdtoolkit.ctl.Main",
-                                "-u",
-                                String.join(",", cluster.clientUrls())));
-        command.addAll(List.of(words));
-        try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            byte[] printed = process.getInputStream().readAllBytes();
-            return process.waitFor() + " " + new String(printed, StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return Pdctl.run(cluster, words);
     }
 
     /** Before, they count as connected, and PD does not give them up. */

@@ -1,0 +1,63 @@
+package org.pdtoolkit.member.start;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.storage.support.StorageFormat;
+
+class EtcdLayoutTest {
+    private static final String FIRST_SEGMENT = "member/wal/0000000000000000-0000000000000000.wal";
+
+    @TempDir Path directory;
+
+    private Path write(String file) throws IOException {
+        Path path = directory.resolve(file);
+        Files.createDirectories(path.getParent());
+        return Files.writeString(path, "theirs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "member/snap/db",
+                FIRST_SEGMENT,
+                "member/wal/0000000000000007-00000000000a1b2c.wal",
+                "region-meta/CURRENT",
+                "hot-region/CURRENT"
+            })
+    void anyFileOfPdOrEtcdIsRefused(String file) throws IOException {
+        write(file);
+        String message =
+                assertThrows(NodeStartException.class, () -> EtcdLayout.refuseForeign(directory))
+                        .getMessage();
+        assertTrue(message.contains("data directory of pd-server or etcd"), message);
+    }
+
+    @Test
+    void aDirectoryThatIsMissingOrHoldsOnlyTheMarkerPasses() throws IOException {
+        EtcdLayout.refuseForeign(directory.resolve("missing"));
+        Files.createDirectory(directory.resolve("lost+found"));
+        EtcdLayout.mark(directory);
+        assertTrue(Files.readString(directory.resolve(FIRST_SEGMENT)).contains("pd-node"));
+        EtcdLayout.refuseForeign(directory);
+    }
+
+    /** An older pd-node may have bootstrapped in PD's directory; both sets of data must stay. */
+    @Test
+    void aFormattedDirectoryOpensAndKeepsARealSegment() throws IOException {
+        new StorageFormat("file", 2).write(directory);
+        write("member/snap/db");
+        Path segment = write(FIRST_SEGMENT);
+        EtcdLayout.refuseForeign(directory);
+        EtcdLayout.mark(directory);
+        assertEquals("theirs", Files.readString(segment));
+    }
+}

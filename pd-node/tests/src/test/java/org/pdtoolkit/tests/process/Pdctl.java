@@ -1,0 +1,49 @@
+package org.pdtoolkit.tests.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+
+/** Runs pdctl as a shell would. */
+final class Pdctl {
+    /** Maven packages it before this module's tests begin. */
+    private static final Path LIB = Path.of("../../pdctl/target/dist/lib").toAbsolutePath();
+
+    private Pdctl() {}
+
+    static void assumePackaged() {
+        Assumptions.assumeTrue(Files.isDirectory(LIB), "pdctl is not packaged: " + LIB);
+    }
+
+    /** Returns the exit code, a blank and the output. */
+    static String run(LocalCluster cluster, String... words) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UseSerialGC",
+                                "-cp",
+                                LIB.normalize() + File.separator + "*",
+                                "org.pdtoolkit.ctl.Main",
+                                "-u",
+                                String.join(",", cluster.clientUrls())));
+        command.addAll(List.of(words));
+        try {
+            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            process.getOutputStream().close();
+            byte[] printed = process.getInputStream().readAllBytes();
+            return process.waitFor() + " " + new String(printed, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}
