@@ -11,7 +11,6 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.DiscoverySettings;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
@@ -19,6 +18,7 @@ import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.offline.SnapshotCommand;
 import org.pdtoolkit.server.offline.StorageCommand;
+import org.pdtoolkit.server.pd.settings.FileSettings;
 import org.pdtoolkit.server.port.PortException;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
@@ -60,7 +60,7 @@ public final class Main {
             System.exit(StoresCommand.run(rest, System.out, System.err));
             return;
         }
-        LoadResult loaded = ConfigLoader.load(args, System.getenv());
+        LoadResult loaded = FileSettings.load(args, System.getenv());
         if (loaded instanceof LoadResult.Exit exit) {
             System.out.print(exit.stdoutText());
             System.out.flush();

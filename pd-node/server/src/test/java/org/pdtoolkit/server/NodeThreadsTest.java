@@ -19,12 +19,29 @@ class NodeThreadsTest {
         RuntimeException bug = new ArithmeticException("planted");
         Error broken = new InternalError("planted");
         try (NodeThreads threads = NodeThreads.start(fatal::add)) {
-            threads.regions().execute(() -> { throw bug; });
-            threads.regions().execute(() -> { throw broken; });
+            threads.regions()
+                    .execute(
+                            () -> {
+                                throw bug;
+                            });
+            threads.regions()
+                    .execute(
+                            () -> {
+                                throw broken;
+                            });
             assertEquals(broken, fatal.poll(20, TimeUnit.SECONDS));
-            assertTrue(FailureLog.entries().stream().anyMatch(entry -> entry.source().equals("regions") && entry.lastError().equals(bug.toString())));
+            assertTrue(
+                    FailureLog.entries().stream()
+                            .anyMatch(
+                                    entry ->
+                                            entry.source().equals("regions")
+                                                    && entry.lastError().equals(bug.toString())));
 
-            threads.cluster().execute(() -> { throw bug; });
+            threads.cluster()
+                    .execute(
+                            () -> {
+                                throw bug;
+                            });
             assertEquals(bug, fatal.poll(20, TimeUnit.SECONDS));
         }
     }

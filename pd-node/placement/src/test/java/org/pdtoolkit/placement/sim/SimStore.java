@@ -103,11 +103,13 @@ public final class SimStore {
         if (op instanceof Op.Range range) {
             List<KeyValue> found = select(range.range());
             long seen = events.isEmpty() ? revision : writeRevision;
-            int size = range.limit() > 0 ? (int) Math.min(range.limit(), found.size()) : found.size();
+            int size =
+                    range.limit() > 0 ? (int) Math.min(range.limit(), found.size()) : found.size();
             if (size > responseKeysMax) {
                 throw new KvException(KvError.ANSWER_TOO_LARGE);
             }
-            return new OpResult.Range(seen, found.subList(0, size), found.size(), size < found.size());
+            return new OpResult.Range(
+                    seen, found.subList(0, size), found.size(), size < found.size());
         }
         if (op instanceof Op.Put put) {
             return put(put, writeRevision, events);
@@ -155,7 +157,9 @@ public final class SimStore {
             KeyValue pair = pairs.get(range.key());
             return pair == null ? List.of() : List.of(pair);
         }
-        return pairs.tailMap(range.key()).values().stream().takeWhile(pair -> range.contains(pair.key())).toList();
+        return pairs.tailMap(range.key()).values().stream()
+                .takeWhile(pair -> range.contains(pair.key()))
+                .toList();
     }
 
     private boolean holds(Compare compare) {

@@ -81,7 +81,9 @@ class ContainmentProcessTest {
                                 Region.newBuilder()
                                         .setId(2)
                                         .setRegionEpoch(
-                                                RegionEpoch.newBuilder().setVersion(1).setConfVer(1))
+                                                RegionEpoch.newBuilder()
+                                                        .setVersion(1)
+                                                        .setConfVer(1))
                                         .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
                         .build();
         EtcdSession.untilServed(PATIENCE, () -> leader().bootstrap(request));
@@ -139,7 +141,8 @@ class ContainmentProcessTest {
     }
 
     private static void changeLeader() {
-        cluster.transferLeader(cluster.awaitLeader(PATIENCE).equals("pd1") ? "pd2" : "pd1", PATIENCE);
+        cluster.transferLeader(
+                cluster.awaitLeader(PATIENCE).equals("pd1") ? "pd2" : "pd1", PATIENCE);
     }
 
     private static long count(EtcdSession etcd, String prefix) {
@@ -233,7 +236,8 @@ class ContainmentProcessTest {
                 EtcdSession etcd = EtcdSession.anonymous(survivor)) {
             String url = cluster.clientUrl(victim) + API + "config/region-label/rules";
             CompletableFuture<HttpResponse<String>> patch =
-                    HTTP.sendAsync(request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
+                    HTTP.sendAsync(
+                            request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
             LocalCluster.await(
                     "the first applied batch",
                     PATIENCE,
