@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.ClusterListener;
 import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.cluster.RunningCluster;
@@ -67,6 +69,7 @@ import org.pdtoolkit.server.pd.storeconfig.StoreConfigRecords;
 import org.pdtoolkit.server.pd.storeconfig.StoreConfigSync;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.work.BackgroundPool;
+import org.pdtoolkit.server.work.FailureLog;
 import org.pdtoolkit.wire.metapb.Store;
 
 /** Stores and regions, as they run on the PD leader. */
@@ -318,15 +321,24 @@ final class ClusterPart implements Part {
         node.threads().every(Duration.ofMillis(millis), task);
     }
 
-    private void whileRunning(long millis, Supplier<? extends Future<?>> task) {
+    private void whileRunning(long millis, Supplier<? extends CompletionStage<?>> task) {
         every(
                 millis,
                 () -> {
                     if (placement.bootstrapped()) {
-                        // One that fails is made up for by the next.
-                        var unused = task.get();
+                        task.get().whenComplete((result, failure) -> recordIfUnexpected(failure));
                     }
                 });
+    }
+
+    /** A run that lost the leadership or a write is made up for by the next one. */
+    private static void recordIfUnexpected(Throwable failure) {
+        Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+        if (cause != null
+                && !(cause instanceof PlacementException)
+                && !(cause instanceof RejectedExecutionException)) {
+            FailureLog.record("upkeep", cause);
+        }
     }
 
     @Override

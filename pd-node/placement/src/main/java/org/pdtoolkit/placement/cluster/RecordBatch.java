@@ -7,13 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
  * The writes of one transaction.
  *
  * <p>In the journal each write is the path and then the value, both preceded by their length as a
- * big-endian int32. A value length of -1 is a deletion.
+ * big-endian int32. A value length of -1 is a deletion. The whole is deflated and preceded by its
+ * inflated length, because the journal stays in the store's history and counts toward the quota.
  *
  * @param writes value by path; empty deletes
  */
@@ -22,6 +26,9 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
 
     /** Exceeded only by a batch of one record. */
     static final int BYTES_MAX = 512 << 10;
+
+    /** A record is one value, as in PD, and so one Raft entry. Includes its path. */
+    static final int RECORD_BYTES_MAX = 8 << 20;
 
     private static final int DELETED = -1;
 
@@ -59,7 +66,42 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
                     put(out, Bytes.utf8(path));
                     value.ifPresentOrElse(present -> put(out, present), () -> out.putInt(DELETED));
                 });
-        return Bytes.wrap(out.array());
+        return deflate(out.array());
+    }
+
+    private static Bytes deflate(byte[] plain) {
+        // Input that cannot be compressed grows by far less than this.
+        ByteBuffer out = ByteBuffer.allocate(plain.length + plain.length / 8 + 128);
+        out.putInt(plain.length);
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try {
+            deflater.setInput(plain);
+            deflater.finish();
+            while (!deflater.finished() && out.hasRemaining()) {
+                deflater.deflate(out);
+            }
+        } finally {
+            deflater.end();
+        }
+        return Bytes.copyOf(out.array(), 0, out.position());
+    }
+
+    private static ByteBuffer inflate(ByteBuffer in) throws DataFormatException {
+        int length = in.getInt();
+        if (length < 0 || length > RECORD_BYTES_MAX) {
+            throw new DataFormatException("invalid length " + length);
+        }
+        byte[] plain = new byte[length + 1];
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(in);
+            if (inflater.inflate(plain) != length || !inflater.finished()) {
+                throw new DataFormatException("the length differs");
+            }
+        } finally {
+            inflater.end();
+        }
+        return ByteBuffer.wrap(plain, 0, length);
     }
 
     private static void put(ByteBuffer out, Bytes field) {
@@ -72,9 +114,9 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
      * @throws IllegalArgumentException the bytes are something else
      */
     static RecordBatch decode(Bytes encoded) {
-        ByteBuffer in = encoded.asByteBuffer();
         Map<String, Optional<Bytes>> writes = new LinkedHashMap<>();
         try {
+            ByteBuffer in = inflate(encoded.asByteBuffer());
             while (in.hasRemaining()) {
                 String path = field(in, in.getInt()).toUtf8();
                 int length = in.getInt();
@@ -82,8 +124,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
                         path,
                         length == DELETED ? Optional.empty() : Optional.of(field(in, length)));
             }
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("a batch in the record journal is truncated", e);
+        } catch (BufferUnderflowException | DataFormatException e) {
+            throw new IllegalArgumentException("a batch in the record journal is damaged", e);
         }
         return new RecordBatch(writes);
     }

@@ -39,11 +39,8 @@ import org.pdtoolkit.schedule.cluster.Failures;
 final class RecordLedger {
     static final int WAITING_MAX = 10_000;
 
-    /** A record is one value, as in PD, and so one Raft entry. */
-    static final int RECORD_BYTES_MAX = 8 << 20;
-
-    /** The largest transaction: such a record, its key and the guard. */
-    static final int TRANSACTION_BYTES_MAX = RECORD_BYTES_MAX + (64 << 10);
+    /** The largest transaction: the largest record, its key and the guard. */
+    static final int TRANSACTION_BYTES_MAX = RecordBatch.RECORD_BYTES_MAX + (64 << 10);
 
     private final OwnedKv kv;
     private final KeyPath keys;
@@ -232,11 +229,11 @@ final class RecordLedger {
     private void check(Map<String, Optional<Bytes>> writes) {
         for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
             int size = RecordBatch.encodedSize(write);
-            if (size > RECORD_BYTES_MAX) {
+            if (size > RecordBatch.RECORD_BYTES_MAX) {
                 throw new PlacementException(
                         PlacementError.STORE,
                         "a record of %d bytes exceeds the limit of %d; split it into several"
-                                .formatted(size, RECORD_BYTES_MAX));
+                                .formatted(size, RecordBatch.RECORD_BYTES_MAX));
             }
         }
         readers.validate(writes);

@@ -84,7 +84,7 @@ public final class Patrol {
     /**
      * Goes on for one {@code patrol-region-interval}; does nothing before that time has passed.
      *
-     * @param enough ends the walk early, after one region at least
+     * @param enough ends each list and the walk early, after one region at least
      * @return how many regions were looked at
      */
     public int tick(Trail trail, BooleanSupplier enough) {
@@ -96,12 +96,12 @@ public final class Patrol {
         check.fine().refresh();
         changed.tick(check.pending());
         int workers = (int) cluster.settings().count(Setting.PATROL_REGION_WORKER_COUNT);
-        return checkPriorities(trail)
-                + checkPending(trail, PENDING_A_TICK * workers)
+        return checkPriorities(trail, enough)
+                + checkPending(trail, PENDING_A_TICK * workers, enough)
                 + walk(trail, check.fits() + FITS_A_TICK * workers, enough);
     }
 
-    private int checkPriorities(Trail trail) {
+    private int checkPriorities(Trail trail, BooleanSupplier enough) {
         int looked = 0;
         for (long id : check.priorities().due(PRIORITIES_A_TICK)) {
             Region region = cluster.regions().get(id);
@@ -118,18 +118,27 @@ public final class Patrol {
             if (!found.isEmpty() && !merge && !operators.exceedsLimits(found)) {
                 operators.offer(found);
             }
+            if (enough.getAsBoolean()) {
+                break;
+            }
         }
         return looked;
     }
 
-    private int checkPending(Trail trail, int limit) {
+    private int checkPending(Trail trail, int limit, BooleanSupplier enough) {
         int looked = 0;
-        for (long id : check.pending().next(limit)) {
-            // One that is unknown may be the new part of a split, which has not reported itself.
-            Region region = cluster.regions().get(id);
-            if (region != null) {
-                looked++;
-                look(region, trail);
+        // One at a time, so that those not reached stay at the head of the list.
+        for (int left = Math.min(limit, check.pending().size()); left > 0; left--) {
+            for (long id : check.pending().next(1)) {
+                // An unknown region may be the new part of a split, before its first heartbeat.
+                Region region = cluster.regions().get(id);
+                if (region != null) {
+                    looked++;
+                    look(region, trail);
+                }
+            }
+            if (looked > 0 && enough.getAsBoolean()) {
+                break;
             }
         }
         return looked;
