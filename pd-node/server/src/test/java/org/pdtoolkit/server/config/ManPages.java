@@ -41,6 +41,11 @@ final class ManPages {
                         + " over the environment, the environment over the file. All of it is"
                         + " checked before the data directory is touched, and all problems are"
                         + " told at once.");
+        page.text(
+                "A data directory of pd-server or etcd is refused. pd-node keeps a text file in"
+                        + " member/wal of its own directory, on which those programs "
+                        + "fail instead of"
+                        + " bootstrapping a new cluster.");
         page.section("OPTIONS");
         for (Group group : Group.values()) {
             page.line(".SS " + group.title());
@@ -58,6 +63,7 @@ final class ManPages {
         page.text(flags(ForeignKeys.Effect.REFUSED));
         page.text("Each may begin with \\fB\\-\\-experimental\\-\\fR as in etcd 3.5.");
         page.commandRest();
+        page.commandExamples();
         return page.page.toString();
     }
 
@@ -73,7 +79,10 @@ final class ManPages {
                         + " file.");
         item(
                 "\\fBPD_NODE_JAVA_OPTS",
-                "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR.");
+                "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
+                        + " By default the heap may grow to half the memory of the machine or"
+                        + " container, up to about 30 GiB; set it where several members or other"
+                        + " services share a machine.");
         item("\\fBJAVA_HOME", "The JDK to run with, 17 or newer; by default the java of the path.");
         item("\\fBJOURNAL_STREAM", "Set by systemd; log lines then begin with a priority.");
         item(
@@ -93,7 +102,9 @@ final class ManPages {
                         + " says how to install it. A member counts as started when its ports and"
                         + " its storage are open, with or without a quorum; \\fBpdctl wait"
                         + " ready\\fR waits for a leader. \\fBsystemctl status\\fR shows whom it"
-                        + " follows. One whose disk or log is stuck is killed and started again.");
+                        + " follows. One whose disk or log is stuck is killed and started again."
+                        + " The watchdog is also fed while a new member waits in discovery or"
+                        + " join.");
         section("EXIT STATUS");
         status(0, "Stopped by a signal; also after help, version and a good \\-\\-config\\-check.");
         status(1, "Could not start, or had to stop: the last lines of the log say why.");
@@ -102,6 +113,9 @@ final class ManPages {
         status(
                 11,
                 "This member was removed from its cluster; its data directory is of no more use.");
+    }
+
+    private void commandExamples() {
         section("EXAMPLES");
         text("A cluster of one, data in ./default.pd1:");
         example("pd-node --name pd1");

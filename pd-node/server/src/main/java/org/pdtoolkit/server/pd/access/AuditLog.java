@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.access;
 
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.server.work.Redaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -96,7 +97,7 @@ public final class AuditLog {
      */
     synchronized CompletableFuture<Void> append(Map<String, Object> record) {
         LOG.info("audit: {}", JsonTree.encode(redacted(record, Redaction.current())).toUtf8());
-        if (!limiter.enter(nanos.getAsLong())) {
+        if (!hasSpace(record) || !limiter.enter(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
         }
@@ -115,6 +116,16 @@ public final class AuditLog {
                                     return null;
                                 });
         return last.copy();
+    }
+
+    /** A full store takes no records; they remain in the log of this member. */
+    private boolean hasSpace(Map<String, Object> record) {
+        try {
+            kv.requireSpace(Op.Put.of(key(0), JsonTree.encode(record)));
+            return true;
+        } catch (KvException full) {
+            return false;
+        }
     }
 
     /** Returns the record for the log. Paths, bodies and results may contain region keys. */
