@@ -47,7 +47,7 @@ public final class RuleChange {
 
     /** Unknown rules are fine. */
     public RuleChange delete(String groupId, String id) {
-        rules.put(new Rule.Key(RuleLimits.wellFormed(groupId), RuleLimits.wellFormed(id)), null);
+        rules.put(new Rule.Key(groupId, id), null);
         return this;
     }
 

@@ -53,13 +53,9 @@ public final class RuleLimits {
 
     static void checkName(RuleRefused.Kind kind, String what, String name) {
         check(kind, "the length of " + what, name.length(), NAME_CHARS_MAX);
-        // Ids become UTF-8 keys, in which all unpaired surrogates would look the same.
-        if (!name.equals(wellFormed(name))) {
-            throw new RuleRefused(kind, what + " has an unpaired surrogate, expected Unicode text");
-        }
     }
 
-    /** Returns an id as it reads after it was stored in a key. */
+    /** Returns a stored id as its UTF-8 key has it: an unpaired surrogate is a question mark. */
     public static String wellFormed(String id) {
         return new String(id.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.placement.Change;
@@ -48,8 +49,19 @@ public final class LabelPages implements Pages {
     private final PdCluster founded;
     private final PdScheduling cluster;
     private final LongSupplier unixMillis;
+    private final Executor readers;
 
+    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
     public LabelPages(PdCluster founded, PdScheduling cluster, LongSupplier unixMillis) {
+        this(founded, cluster, unixMillis, Runnable::run);
+    }
+
+    /**
+     * @param readers renders lists of rules and labels
+     */
+    public LabelPages(
+            PdCluster founded, PdScheduling cluster, LongSupplier unixMillis, Executor readers) {
+        this.readers = readers;
         this.founded = founded;
         this.cluster = cluster;
         this.unixMillis = unixMillis;
@@ -69,12 +81,14 @@ public final class LabelPages implements Pages {
     }
 
     private CompletionStage<HttpReply> shown(Function<RegionLabels, Object> view) {
-        return cluster.ask(state -> view.apply(state.cluster().labels().at(unixMillis.getAsLong())))
-                .thenApply(shown -> Replies.tree(200, shown));
+        return Listings.render(
+                cluster.ask(state -> state.cluster().labels()),
+                labels -> view.apply(labels.at(unixMillis.getAsLong())),
+                readers);
     }
 
     private static Object json(List<LabelRule> rules) {
-        return rules.stream().map(LabelForm::toJson).toList();
+        return Listings.lazily(rules, LabelForm::toJson);
     }
 
     private LabelRule checked(Object body, String inside) {

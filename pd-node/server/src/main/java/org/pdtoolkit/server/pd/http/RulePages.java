@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
@@ -43,8 +44,19 @@ public final class RulePages implements Pages {
     private final PdCluster founded;
     private final PdScheduling cluster;
     private final RuleRequests requests;
+    private final Executor readers;
 
+    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
     public RulePages(PdCluster founded, PdScheduling cluster, RuleRequests requests) {
+        this(founded, cluster, requests, Runnable::run);
+    }
+
+    /**
+     * @param readers renders lists of rules
+     */
+    public RulePages(
+            PdCluster founded, PdScheduling cluster, RuleRequests requests, Executor readers) {
+        this.readers = readers;
         this.founded = founded;
         this.cluster = cluster;
         this.requests = requests;
@@ -53,7 +65,7 @@ public final class RulePages implements Pages {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, founded)
-                .add("GET", "/config/rules", (call, v) -> shown(rules -> rules(rules.all())))
+                .add("GET", "/config/rules", (call, v) -> listed(rules -> rules(rules.all())))
                 .add("POST", "/config/rules", ruled(this::setAll))
                 .add("POST", "/config/rules/batch", ruled(this::batch))
                 .add("GET", "/config/rules/group/{group}", this::ofGroup)
@@ -63,11 +75,11 @@ public final class RulePages implements Pages {
                 .add("GET", "/config/rule/{group}/{id}", this::one)
                 .add("POST", "/config/rule", ruled(this::set))
                 .add("DELETE", "/config/rule/{group}/{id}", this::delete)
-                .add("GET", "/config/rule_groups", (call, v) -> shown(RulePages::groups))
+                .add("GET", "/config/rule_groups", (call, v) -> listed(RulePages::groups))
                 .add("GET", "/config/rule_group/{id}", this::group)
                 .add("POST", "/config/rule_group", ruled(this::setGroup))
                 .add("DELETE", "/config/rule_group/{id}", this::deleteGroup)
-                .add("GET", "/config/placement-rule", (call, v) -> shown(RulePages::bundles))
+                .add("GET", "/config/placement-rule", (call, v) -> listed(RulePages::bundles))
                 .add("POST", "/config/placement-rule", ruled(this::setBundles))
                 .add("GET", "/config/placement-rule/{group}", this::bundle)
                 .add("POST", "/config/placement-rule/{group}", ruled(this::setBundle))
@@ -99,6 +111,10 @@ public final class RulePages implements Pages {
                 .thenApply(shown -> Replies.tree(200, shown));
     }
 
+    private CompletionStage<HttpReply> listed(Function<RuleSet, Object> view) {
+        return Listings.render(ask(state -> state.cluster().rules()), view, readers);
+    }
+
     private CompletionStage<HttpReply> changed(
             Function<Scheduling, Change<Void>> decision, String answer) {
         return cluster.change(
@@ -110,11 +126,11 @@ public final class RulePages implements Pages {
     }
 
     private static Object rules(List<Rule> rules) {
-        return rules.stream().map(RuleForm::toJson).toList();
+        return Listings.lazily(rules, RuleForm::toJson);
     }
 
     private static Object groups(RuleSet rules) {
-        return rules.groups().stream().map(RuleForm::toJson).toList();
+        return Listings.lazily(rules.groups(), RuleForm::toJson);
     }
 
     private static Map<String, Object> bundle(RuleSet rules, RuleGroup group) {
@@ -128,7 +144,7 @@ public final class RulePages implements Pages {
     }
 
     private static Object bundles(RuleSet rules) {
-        return rules.groups().stream().map(group -> bundle(rules, group)).toList();
+        return Listings.lazily(rules.groups(), group -> bundle(rules, group));
     }
 
     private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
@@ -154,7 +170,7 @@ public final class RulePages implements Pages {
     }
 
     private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
-        return shown(
+        return listed(
                 rules -> {
                     List<Rule> own = rules.ofGroup(variables.get(0));
                     return own.isEmpty() ? null : rules(own);
@@ -272,7 +288,7 @@ public final class RulePages implements Pages {
 
     private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
         String id = variables.get(0);
-        return shown(rules -> bundle(rules, rules.groupOrPlain(id)));
+        return listed(rules -> bundle(rules, rules.groupOrPlain(id)));
     }
 
     private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {

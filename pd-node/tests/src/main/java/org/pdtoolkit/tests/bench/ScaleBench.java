@@ -1,0 +1,181 @@
+package org.pdtoolkit.tests.bench;
+
+import static org.pdtoolkit.tests.bench.ScaleClient.array;
+import static org.pdtoolkit.tests.bench.ScaleClient.labelRule;
+import static org.pdtoolkit.tests.bench.ScaleClient.range;
+import static org.pdtoolkit.tests.bench.ScaleClient.rule;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.pdtoolkit.tests.process.LocalCluster;
+
+/**
+ * Measures how a member's CPU time and live heap grow when it holds ten times as many placement
+ * rules, label rules, keyspaces or stores. Run by {@code scripts/bench/scale}.
+ */
+public final class ScaleBench {
+    private static final int FACTOR = 10;
+
+    /** A tenth of the smaller number is added one request at a time, to measure one more item. */
+    private static final int SAMPLE_SHARE = 10;
+
+    private static final int BATCH = 1_000;
+
+    /** How many placement rules contain each key. */
+    private static final int OVERLAP = 100;
+
+    private static final List<String> JVM_FLAGS =
+            List.of("-Xmx2g", "-XX:CompileThresholdScaling=1");
+
+    private enum Kind {
+        RULES,
+        LABELS,
+        KEYSPACES,
+        STORES;
+
+        /** Adds items, in one request if the API has one for many. */
+        void add(ScaleClient client, int from, int until) {
+            switch (this) {
+                case RULES ->
+                        client.call("POST", "v1/config/rules", array(from, until, Kind::staggered));
+                case LABELS ->
+                        client.call(
+                                "PATCH",
+                                "v1/config/region-label/rules",
+                                "{\"sets\":" + array(from, until, Kind::nested) + "}");
+                case KEYSPACES -> {
+                    for (int i = from; i < until; i++) {
+                        client.call("POST", "v2/keyspaces", "{\"name\":\"k" + i + "\"}");
+                    }
+                }
+                case STORES -> {
+                    for (int i = from; i < until; i++) {
+                        client.putStore(10 + i);
+                    }
+                }
+            }
+        }
+
+        private static String staggered(int i) {
+            return rule("tiflash", "table-" + i, "learner", 1, range(i, i + OVERLAP));
+        }
+
+        private static String nested(int i) {
+            return labelRule("schema/test/t" + i, "[{" + range(i, Integer.MAX_VALUE - i) + "}]");
+        }
+    }
+
+    /**
+     * What a member has used for a number of items; times are its CPU time.
+     *
+     * @param heapMib above that of the empty member
+     */
+    private record Cost(
+            int count,
+            double addSeconds,
+            double oneMoreMillis,
+            double heapMib,
+            double restartSeconds) {
+        double[] values() {
+            return new double[] {addSeconds, oneMoreMillis, heapMib, restartSeconds};
+        }
+    }
+
+    private static final List<String> COLUMNS =
+            List.of("add_cpu_s", "one_more_cpu_ms", "heap_mib", "restart_cpu_s");
+
+    private ScaleBench() {}
+
+    /** Arguments: a directory, the smaller number of rules, that of stores, and the kinds. */
+    public static void main(String[] arguments) throws IOException {
+        List<String> json = new ArrayList<>();
+        System.out.printf("%-10s %9s", "kind", "count");
+        COLUMNS.forEach(column -> System.out.printf(" %16s", column));
+        System.out.println();
+        for (String name : arguments[3].split(",", -1)) {
+            Kind kind = Kind.valueOf(name.toUpperCase(Locale.ROOT));
+            int count = Integer.parseInt(arguments[kind == Kind.STORES ? 2 : 1]);
+            Path directory = Path.of(arguments[0], name);
+            int sample = Math.max(1, count / SAMPLE_SHARE);
+            Cost small = measure(kind, count, sample, directory.resolve("small"));
+            print(name, Integer.toString(small.count), small.values());
+            Cost large = measure(kind, FACTOR * count, sample, directory.resolve("large"));
+            print(name, Integer.toString(large.count), large.values());
+            double[] ratios = large.values();
+            List<String> fields = new ArrayList<>();
+            for (int i = 0; i < ratios.length; i++) {
+                ratios[i] /= small.values()[i];
+                fields.add(String.format(Locale.ROOT, "\"%s\":%.2f", COLUMNS.get(i), ratios[i]));
+            }
+            print(name, "ratio", ratios);
+            double log = Math.log(large.count) / Math.log(small.count);
+            print(name, "n log n", new double[] {FACTOR * log, log, FACTOR * log, FACTOR * log});
+            json.add("\"" + name + "\":{" + String.join(",", fields) + "}");
+        }
+        System.out.println("{" + String.join(",", json) + "}");
+    }
+
+    private static void print(String kind, String count, double[] values) {
+        System.out.printf("%-10s %9s", kind, count);
+        for (double value : values) {
+            System.out.printf(Locale.ROOT, " %16.2f", value);
+        }
+        System.out.println();
+    }
+
+    private static Cost measure(Kind kind, int count, int sample, Path directory)
+            throws IOException {
+        // Long, so that a busy machine or a full collection does not end the leader's term.
+        List<String> flags = List.of("--election-interval=10s", "--lease=20");
+        try (LocalCluster cluster =
+                new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
+            ScaleClient client = new ScaleClient(cluster);
+            client.call("POST", "v1/config", "{\"keyspace.wait-region-split\":false}");
+            double emptyMib = liveMib(cluster);
+            double start = cpuSeconds(cluster);
+            for (int from = 0; from < count - sample; from += BATCH) {
+                kind.add(client, from, Math.min(from + BATCH, count - sample));
+            }
+            double filled = cpuSeconds(cluster);
+            for (int i = count - sample; i < count; i++) {
+                kind.add(client, i, i + 1);
+            }
+            double end = cpuSeconds(cluster);
+            double heapMib = liveMib(cluster) - emptyMib;
+            client.restart();
+            return new Cost(
+                    count,
+                    end - start,
+                    1_000 * (end - filled) / sample,
+                    heapMib,
+                    cpuSeconds(cluster));
+        }
+    }
+
+    private static double cpuSeconds(LocalCluster cluster) {
+        ProcessHandle process = ProcessHandle.of(cluster.nodes().get(0).pid()).orElseThrow();
+        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
+    }
+
+    /** Returns the size of the objects that survive a full collection. */
+    private static double liveMib(LocalCluster cluster) throws IOException {
+        Process jcmd =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                                Long.toString(cluster.nodes().get(0).pid()),
+                                "GC.class_histogram")
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!output.contains("\nTotal ")) {
+            throw new IOException("jcmd GC.class_histogram failed: " + output);
+        }
+        // The last line is "Total <objects> <bytes>".
+        String bytes = output.substring(output.stripTrailing().lastIndexOf(' ')).strip();
+        return Long.parseLong(bytes) / (double) (1 << 20);
+    }
+}
