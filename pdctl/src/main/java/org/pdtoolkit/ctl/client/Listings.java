@@ -12,6 +12,7 @@ final class Listings {
         {"maintenance", "maintenance show"},
         {"task", "maintenance show"},
         {"rule", "config placement-rules show"},
+        {"schedule.", "config show all"},
         {"schedule", "scheduler show"},
         {"operator", "operator show"},
         {"config item", "config show all"},

@@ -82,6 +82,35 @@ public final class TemporarySettings implements RecordReader {
             settings = settings.with(one.getKey(), one.getValue());
         }
         into.cluster().settings(settings);
+        problem(records.get(PATH))
+                .ifPresent(reason -> into.cluster().failures().invalidRecord(PATH, reason));
+    }
+
+    /** Describes the first part of the record that is skipped because it is invalid. */
+    private static Optional<String> problem(Bytes record) {
+        if (record == null) {
+            return Optional.empty();
+        }
+        SalvagedJson json = SalvagedJson.parse(record);
+        if (!json.complete() || !(json.value() instanceof Map<?, ?> entries)) {
+            return Optional.of("the record of temporary settings is not a complete JSON object");
+        }
+        return entries.entrySet().stream()
+                .filter(entry -> !isValid((String) entry.getKey(), entry.getValue()))
+                .findFirst()
+                .map(
+                        entry ->
+                                "the temporary setting %s is stored as %s and is ignored"
+                                        .formatted(
+                                                ValueRange.shown(entry.getKey()),
+                                                ValueRange.shown(entry.getValue())));
+    }
+
+    private static boolean isValid(String path, Object entry) {
+        return entry instanceof Map<?, ?> fields
+                && Setting.of(path)
+                        .flatMap(setting -> value(setting, fields.get(VALUE)))
+                        .isPresent();
     }
 
     private Map<Setting, Object> living(Records records) {
@@ -181,6 +210,7 @@ public final class TemporarySettings implements RecordReader {
     /** A stored value that is invalid is skipped, so the permanent value stays in effect. */
     private static Optional<Object> value(Setting setting, Object stored) {
         return Optional.ofNullable(parsed(setting, stored))
+                .filter(json -> SUPPORTED.contains(setting))
                 .filter(ConfigTable.row(setting.path()).range()::contains)
                 .map(json -> SettingForm.ofJson(setting, json));
     }

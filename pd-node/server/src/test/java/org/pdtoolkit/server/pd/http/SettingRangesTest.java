@@ -299,12 +299,19 @@ class SettingRangesTest {
         }
     }
 
-    @Test
-    void anUnreadableRecordOfTemporarySettingsIsReplaced() {
-        session.cluster.with("config_ttl", Bytes.utf8("{\"a\":1,"));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"a\":1,",
+                "{\"schedule.max-snapshot-count\":{\"value\":\"x\",\"until\":9000000000000}}"
+            })
+    void anInvalidTemporarySettingIsReportedUntilItIsReplaced(String record) {
+        session.cluster.with("config_ttl", Bytes.utf8(record));
+        assertTrue(reported().contains("temporary setting"), reported());
 
         accepted("POST /config?ttlSecond=9 {\"schedule.max-snapshot-count\":7.5}");
 
         assertEquals(7, cluster().settings().count(Setting.MAX_SNAPSHOT_COUNT));
+        assertEquals("", reported());
     }
 }
