@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.checker;
 
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,9 @@ final class ChangedRanges {
     private static final long INTERVAL_MILLIS = 100;
     private static final long KEPT_MILLIS = 180_000;
 
+    /** More are dropped. The patrol's walk reaches their regions anyway. */
+    private static final int RANGES_MAX = 100_000;
+
     private final Cluster cluster;
     private final Map<KeySpan, Long> ranges = new LinkedHashMap<>();
     private RuleSet rules;
@@ -33,7 +35,9 @@ final class ChangedRanges {
     }
 
     void add(KeySpan span) {
-        ranges.put(span, cluster.now() + KEPT_MILLIS);
+        if (ranges.size() < RANGES_MAX) {
+            ranges.put(span, cluster.now() + KEPT_MILLIS);
+        }
     }
 
     /** Puts the next regions on the list. */
@@ -50,19 +54,18 @@ final class ChangedRanges {
             return;
         }
         nextAt = cluster.now() + INTERVAL_MILLIS;
-        Iterator<Map.Entry<KeySpan, Long>> first = ranges.entrySet().iterator();
-        Map.Entry<KeySpan, Long> entry = first.next();
-        KeySpan span = entry.getKey();
-        long until = entry.getValue();
-        first.remove();
-        List<Region> regions = cluster.regions().scan(span, REGIONS_A_TIME);
-        if (regions.isEmpty() || until <= cluster.now()) {
-            return;
-        }
-        regions.forEach(region -> pending.soon(region.id()));
-        Bytes reached = regions.get(regions.size() - 1).endKey();
-        if (!reached.isEmpty() && (span.end().isEmpty() || reached.compareTo(span.end()) < 0)) {
-            ranges.put(new KeySpan(reached, span.end()), until);
+        for (int left = REGIONS_A_TIME; left > 0 && !ranges.isEmpty(); ) {
+            KeySpan span = ranges.keySet().iterator().next();
+            long until = ranges.remove(span);
+            List<Region> regions =
+                    until > cluster.now() ? cluster.regions().scan(span, left) : List.of();
+            regions.forEach(region -> pending.soon(region.id()));
+            left -= Math.max(1, regions.size());
+            Bytes reached =
+                    regions.isEmpty() ? Bytes.EMPTY : regions.get(regions.size() - 1).endKey();
+            if (!reached.isEmpty() && span.contains(reached)) {
+                ranges.put(new KeySpan(reached, span.end()), until);
+            }
         }
     }
 }

@@ -51,7 +51,7 @@ final class OrphanRepair {
             Operator operator = leaving == null ? null : takeOver(leaving);
             return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
         }
-        Operator operator = sick == null || !outOfTouch(sick) ? null : takeOver(sick);
+        Operator operator = sick == null || !silent(sick) ? null : takeOver(sick);
         if (operator == null && orphans.size() >= 2) {
             operator = removeSpare();
         }
@@ -89,6 +89,12 @@ final class OrphanRepair {
     private boolean outOfTouch(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         return store == null || store.disconnected(cluster.now());
+    }
+
+    /** Unlike {@link #outOfTouch}, never true just because this leader is new. */
+    private boolean silent(Peer peer) {
+        Store store = cluster.stores().get(peer.storeId());
+        return store == null || store.silent(cluster.now());
     }
 
     private boolean unhealthy(Peer peer) {

@@ -99,6 +99,11 @@ public final class RegionCheck {
      * rules again.
      */
     public List<Operator> check(Region region, Trail trail) {
+        if (region.leader() != null && !cluster.regions().reported(region)) {
+            // From an earlier term or from follower sync: size and down peers are not known.
+            pass(RuleChecker.NAME, Reason.NOT_PREPARED, region, trail);
+            return List.of();
+        }
         Operator operator =
                 isPaused(Checker.JOINT_STATE, region, trail) ? null : joint.check(region, trail);
         if (operator == null && !isPaused(Checker.SPLIT, region, trail)) {

@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -31,6 +32,9 @@ final class SplitChecker {
     private static final long PATIENCE_MILLIS = 10_000;
 
     private static final String AT_LABELS = "labeler-split-region";
+
+    /** Keys in one command. Of more, every n-th is taken, and the parts are split in turn. */
+    static final int KEYS_MAX = 4_096;
 
     private final Cluster cluster;
 
@@ -75,9 +79,14 @@ final class SplitChecker {
     }
 
     private Operator split(Region region, String description, List<Bytes> keys, Trail trail) {
+        int step = 1 + (keys.size() - 1) / KEYS_MAX;
+        List<Bytes> some =
+                IntStream.iterate(0, i -> i < keys.size(), i -> i + step)
+                        .mapToObj(keys::get)
+                        .toList();
         try {
             return Orders.split(
-                    cluster, region, description, Command.SplitPolicy.USE_KEY, keys, Kind.SPLIT);
+                    cluster, region, description, Command.SplitPolicy.USE_KEY, some, Kind.SPLIT);
         } catch (OperatorRefused e) {
             trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return null;

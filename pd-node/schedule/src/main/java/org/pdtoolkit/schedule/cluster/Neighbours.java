@@ -31,8 +31,14 @@ public final class Neighbours {
         };
     }
 
-    /** Whether they are neighbours, and neither rules nor labels change between them. */
+    /**
+     * Whether they are neighbours, and neither rules nor labels change between them. Only
+     * heartbeats of this term count: an older entry has a stale range and size.
+     */
     public static boolean adjoin(Cluster cluster, Region one, Region other) {
+        if (!cluster.regions().reported(one) || !cluster.regions().reported(other)) {
+            return false;
+        }
         boolean before = !one.endKey().isEmpty() && one.endKey().equals(other.startKey());
         boolean behind = !other.endKey().isEmpty() && other.endKey().equals(one.startKey());
         if (!before && !behind) {

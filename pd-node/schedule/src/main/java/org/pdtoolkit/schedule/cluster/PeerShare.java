@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.store.Store;
  */
 public final class PeerShare {
     private final Cluster cluster;
-    private final List<Store> stores;
+    private final StoreWeights.ByRule weights;
     private final Part part;
     private final Map<KeySpan, Map<Rule, Double>> demands = new HashMap<>();
 
@@ -25,15 +25,13 @@ public final class PeerShare {
      */
     public PeerShare(Cluster cluster, List<Store> stores, Part part) {
         this.cluster = cluster;
-        this.stores = stores;
+        this.weights = new StoreWeights.ByRule(cluster, stores);
         this.part = part;
     }
 
     public double of(Store store, KeySpan span) {
         if (!cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
-            int replicas = (int) cluster.settings().count(Setting.MAX_REPLICAS);
-            List<String> labels = cluster.settings().words(Setting.LOCATION_LABELS);
-            return share(store, stores, cluster.regions().count(span), labels, replicas);
+            return cluster.regions().count(span) * perRegion(store, weights.withoutRules());
         }
         Map<Rule, Double> regions =
                 demands.computeIfAbsent(
@@ -43,9 +41,7 @@ public final class PeerShare {
         for (Map.Entry<Rule, Double> kind : regions.entrySet()) {
             Rule rule = kind.getKey();
             if (counts(rule) && rule.allows(store)) {
-                List<Store> allowed = stores.stream().filter(rule::allows).toList();
-                share +=
-                        share(store, allowed, kind.getValue(), rule.locationLabels(), rule.count());
+                share += kind.getValue() * perRegion(store, weights.of(rule));
             }
         }
         return share;
@@ -59,10 +55,7 @@ public final class PeerShare {
         };
     }
 
-    private double share(
-            Store store, List<Store> allowed, double regions, List<String> labels, int count) {
-        return part == Part.LEADER
-                ? regions / allowed.size()
-                : regions * count * StoreShare.weight(store, allowed, labels, count);
+    private double perRegion(Store store, StoreWeights among) {
+        return part == Part.LEADER ? 1.0 / among.size() : among.replicas(store);
     }
 }

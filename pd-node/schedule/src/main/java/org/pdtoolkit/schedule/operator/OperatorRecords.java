@@ -10,12 +10,18 @@ import java.util.Map;
 final class OperatorRecords {
     private static final long KEPT_MILLIS = 600_000;
 
+    /** Requests can name any number of regions, including ones that do not exist. */
+    static final int RECORDS_MAX = 100_000;
+
     /** The oldest first. */
     private final Map<Long, Operator> byRegion = new LinkedHashMap<>();
 
     void put(Operator ended) {
         byRegion.remove(ended.regionId());
         byRegion.put(ended.regionId(), ended);
+        if (byRegion.size() > RECORDS_MAX) {
+            byRegion.remove(byRegion.keySet().iterator().next());
+        }
     }
 
     /** Null when there is none. */

@@ -209,9 +209,11 @@ public final class Region {
 
     private static boolean samePeerIds(List<Peer> some, List<Peer> others) {
         return (some.isEmpty() && others.isEmpty())
-                || some.size() == others.size()
-                        && some.stream()
-                                .allMatch(p -> others.stream().anyMatch(o -> o.id() == p.id()));
+                || (some.size() == others.size() && hasIds(some, others) && hasIds(others, some));
+    }
+
+    private static boolean hasIds(List<Peer> peers, List<Peer> wanted) {
+        return wanted.stream().allMatch(w -> peers.stream().anyMatch(p -> p.id() == w.id()));
     }
 
     /** Null when the region has no peer there. */

@@ -26,7 +26,7 @@ final class BalanceLeader implements Scheduler {
 
     @Override
     public void become(Map<String, Object> config) {
-        settings = BatchedRanges.of(config);
+        settings = BatchedRanges.of(config, BATCH_MAX);
     }
 
     @Override

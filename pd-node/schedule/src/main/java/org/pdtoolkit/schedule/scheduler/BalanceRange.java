@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Kind;
@@ -20,11 +21,15 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 final class BalanceRange implements Scheduler {
     private static final String JOBS = "jobs";
 
+    /** Beyond this, jobs that have ended are dropped early, the oldest first. */
+    static final int JOBS_MAX = 256;
+
     /** For how long a job that has ended is still shown. */
     private static final long KEPT_MILLIS = 7 * 24 * 3_600_000L;
 
     private final Cluster cluster;
     private final Operators operators;
+    private final SearchBudget budget = new SearchBudget();
 
     /** In the order of their ids, which is that in which they run. */
     private List<RangeJob> jobs;
@@ -68,6 +73,8 @@ final class BalanceRange implements Scheduler {
                 }
                 read.add(RangeJob.of(plain));
             }
+        } else if (config.get(JOBS) != null) {
+            throw SchedulerRefused.invalid("the jobs of balance-range are a list");
         }
         jobs = read;
     }
@@ -84,7 +91,8 @@ final class BalanceRange implements Scheduler {
         if (job == null) {
             return List.of();
         }
-        EvenRange range = new EvenRange(cluster, operators, job, new Telling(trail, name()));
+        EvenRange range =
+                new EvenRange(cluster, operators, job, budget, new Telling(trail, name()));
         if (range.balanced()) {
             replace(job, Status.FINISHED);
             return List.of();
@@ -150,6 +158,14 @@ final class BalanceRange implements Scheduler {
         }
         List<RangeJob> more = new ArrayList<>(jobs);
         more.add(job);
+        if (more.size() > JOBS_MAX) {
+            Optional<RangeJob> oldest = more.stream().filter(RangeJob::ended).findFirst();
+            if (oldest.isEmpty()) {
+                throw SchedulerRefused.invalid(
+                        JOBS_MAX + " jobs are pending; cancel one or retry later");
+            }
+            more.remove(oldest.get());
+        }
         return new Change(config(more), null);
     }
 

@@ -46,7 +46,7 @@ final class BalanceWitness implements Scheduler {
 
     @Override
     public void become(Map<String, Object> config) {
-        settings = BatchedRanges.of(config);
+        settings = BatchedRanges.of(config, BATCH_MAX);
     }
 
     @Override

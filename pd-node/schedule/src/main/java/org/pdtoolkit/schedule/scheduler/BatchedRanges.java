@@ -15,11 +15,11 @@ import org.pdtoolkit.schedule.scheduler.Scheduler.Change;
 record BatchedRanges(List<KeySpan> spans, int batch) {
     private static final String RANGES = "ranges";
     private static final String BATCH = "batch";
-    private static final long STANDARD = 4;
+    private static final int STANDARD = 4;
 
-    static BatchedRanges of(Map<String, Object> config) {
+    static BatchedRanges of(Map<String, Object> config, int batchMax) {
         return new BatchedRanges(
-                Ranges.of(config.get(RANGES)), (int) Values.stored(config, BATCH, STANDARD));
+                Ranges.of(config.get(RANGES)), Values.stored(config, BATCH, STANDARD, batchMax));
     }
 
     Map<String, Object> shown() {
@@ -54,7 +54,7 @@ record BatchedRanges(List<KeySpan> spans, int batch) {
             changed.put(BATCH, ((Number) wanted).longValue());
         }
         if (input.containsKey(RANGES)) {
-            changed.put(RANGES, Ranges.plain(Ranges.of(input.get(RANGES))));
+            changed.put(RANGES, Ranges.plain(Ranges.checked(Ranges.of(input.get(RANGES)))));
         }
         return new Change(
                 changed,

@@ -11,6 +11,7 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
+import org.pdtoolkit.schedule.operator.Influence;
 import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
@@ -33,6 +34,7 @@ final class EvenRange {
     private final Cluster cluster;
     private final Operators operators;
     private final RangeJob job;
+    private final SearchBudget budget;
     private final Telling telling;
     private final RegionPicker regions;
     private final boolean leaders;
@@ -46,22 +48,31 @@ final class EvenRange {
     /** What running operators will change. */
     private final Map<Long, Long> moving = new HashMap<>();
 
-    EvenRange(Cluster cluster, Operators operators, RangeJob job, Telling telling) {
+    EvenRange(
+            Cluster cluster,
+            Operators operators,
+            RangeJob job,
+            SearchBudget budget,
+            Telling telling) {
         this.cluster = cluster;
         this.operators = operators;
         this.job = job;
+        this.budget = budget;
         this.telling = telling;
         regions = new RegionPicker(cluster, operators);
         leaders = job.rule().part == Part.LEADER;
         List<Store> usable = cluster.stores().all().stream().filter(this::usable).toList();
         PeerShare share = new PeerShare(cluster, usable, job.rule().part);
+        Influence running = new Influence();
+        job.spans().forEach(span -> running.add(operators.influence(span)));
         for (Store store : usable) {
             double peers = job.spans().stream().mapToDouble(span -> share.of(store, span)).sum();
             if (peers > 0) {
                 stores.add(store);
                 expected.put(store.id(), peers);
                 counts.put(store.id(), count(store.id()));
-                moving.put(store.id(), moving(store.id()));
+                StoreInfluence change = running.on(store.id());
+                moving.put(store.id(), leaders ? change.leaders() : change.regions());
             }
         }
         stores.sort(
@@ -87,15 +98,6 @@ final class EvenRange {
         return count;
     }
 
-    private long moving(long storeId) {
-        long sum = 0;
-        for (KeySpan span : job.spans()) {
-            StoreInfluence change = operators.influence(span).on(storeId);
-            sum += leaders ? change.leaders() : change.regions();
-        }
-        return sum;
-    }
-
     /** Whether no store has a whole peer too many or too few. */
     boolean balanced() {
         int difference = 0;
@@ -107,18 +109,16 @@ final class EvenRange {
 
     /** One operator, or none: the next round sees what the last one has set going. */
     List<Operator> round() {
-        for (Store source : stores) {
-            if (counts.get(source.id()) <= expected.get(source.id())) {
-                telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
-                continue;
-            }
-            Region region = pick(source);
-            Operator found = region == null ? null : move(region, source);
-            if (found != null) {
-                return List.of(found);
-            }
+        return budget.search(stores, stores.size(), this::moveFrom);
+    }
+
+    private Operator moveFrom(Store source) {
+        if (counts.get(source.id()) <= expected.get(source.id())) {
+            telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
+            return null;
         }
-        return List.of();
+        Region region = pick(source);
+        return region == null ? null : move(region, source);
     }
 
     private Region pick(Store source) {
@@ -148,6 +148,7 @@ final class EvenRange {
     private Operator move(Region region, Store source) {
         RegionFit fit = Replicas.fit(cluster, region);
         for (int i = stores.size() - 1; i >= 0; i--) {
+            budget.spend();
             Store target = stores.get(i);
             if (!evens(source, target)) {
                 telling.target(region.id(), target.id(), Reason.STORE_SCORE_DISALLOWED);

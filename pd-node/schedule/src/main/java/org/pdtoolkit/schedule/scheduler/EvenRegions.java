@@ -2,8 +2,10 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -33,6 +35,7 @@ final class EvenRegions {
     private final String name;
     private final RegionPicker regions;
     private final RetryQuota quota = new RetryQuota();
+    private final SearchBudget budget = new SearchBudget();
 
     /**
      * @param name of the scheduler, and what its operators are called
@@ -56,6 +59,9 @@ final class EvenRegions {
 
         /** The emptiest first. */
         private final List<Store> targets = new ArrayList<>();
+
+        /** The lowest target score of TiFlash stores (true) and of the others. */
+        private final Map<Boolean, Double> lowestScores = new HashMap<>();
 
         Round(Field field, Telling telling) {
             this.field = field;
@@ -81,27 +87,21 @@ final class EvenRegions {
             }
             sources.sort(Comparator.comparingDouble(balance::score).reversed());
             targets.sort(Comparator.comparingDouble(balance::targetScore));
-            for (Store source : sources) {
-                if (!fullerThanAny(source)) {
-                    telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
-                    continue;
-                }
-                Operator operator = moveFrom(source);
-                if (operator != null) {
-                    return List.of(operator);
-                }
+            for (Store target : targets) {
+                lowestScores.computeIfAbsent(
+                        target.info().tiflash(), engine -> balance.targetScore(target));
             }
-            return List.of();
+            sources.removeIf(source -> !fullerThanAny(source));
+            return budget.search(sources, targets.size(), this::moveFrom);
         }
 
-        /** TiFlash and TiKV take no peers from each other. */
         private boolean fullerThanAny(Store source) {
-            for (Store target : targets) {
-                if (target.info().tiflash() == source.info().tiflash()) {
-                    return balance.sourceScore(source) > balance.targetScore(target);
-                }
+            Double lowest = lowestScores.get(source.info().tiflash());
+            boolean fuller = lowest != null && balance.sourceScore(source) > lowest;
+            if (!fuller) {
+                telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
             }
-            return false;
+            return fuller;
         }
 
         private boolean gives(Store store) {
@@ -123,7 +123,7 @@ final class EvenRegions {
         }
 
         private Operator moveFrom(Store source) {
-            for (int tries = quota.of(source.id()); tries > 0; tries--) {
+            for (int tries = quota.of(source.id()); tries > 0 && !budget.exhausted(); tries--) {
                 Region region = pickNoSplinter(source);
                 Operator operator = region == null ? null : move(region, source);
                 if (operator != null) {
@@ -204,6 +204,7 @@ final class EvenRegions {
             RegionFit fit = Replicas.fit(cluster, region);
             double sourceScore = balance.sourceScore(source);
             for (Store target : targets) {
+                budget.spend();
                 double targetScore = balance.targetScore(target);
                 Reason reason = null;
                 if (region.peerOn(target.id()) != null) {

@@ -32,7 +32,7 @@ final class EvictLeader implements Scheduler {
     @Override
     public void become(Map<String, Object> config) {
         stores.become(Values.stores(config.get(PausedStores.NAME)));
-        batch = (int) Values.stored(config, "batch", BATCH);
+        batch = Values.stored(config, "batch", BATCH, BATCH_MAX);
     }
 
     @Override

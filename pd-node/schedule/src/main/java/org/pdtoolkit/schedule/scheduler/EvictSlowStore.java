@@ -71,7 +71,7 @@ final class EvictSlowStore implements Scheduler {
         Long seconds = Values.whole(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? RECOVERY_SECONDS : seconds;
         watchNetworks = Boolean.TRUE.equals(config.get(NETWORK));
-        batch = (int) Values.stored(config, BATCH, EvictLeader.BATCH);
+        batch = Values.stored(config, BATCH, EvictLeader.BATCH, EvictLeader.BATCH_MAX);
     }
 
     @Override

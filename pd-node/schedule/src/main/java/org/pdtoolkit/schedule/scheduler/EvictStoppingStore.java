@@ -38,7 +38,7 @@ final class EvictStoppingStore implements Scheduler {
     @Override
     public void become(Map<String, Object> config) {
         state.restore(() -> evicted = Values.firstId(config.get(EVICTED)));
-        batch = (int) Values.stored(config, BATCH, EvictLeader.BATCH);
+        batch = Values.stored(config, BATCH, EvictLeader.BATCH, BATCH_MAX);
     }
 
     @Override

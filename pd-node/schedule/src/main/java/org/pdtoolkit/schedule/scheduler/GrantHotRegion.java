@@ -1,9 +1,10 @@
 package org.pdtoolkit.schedule.scheduler;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
@@ -33,6 +34,7 @@ import org.pdtoolkit.schedule.store.Store;
  */
 final class GrantHotRegion implements Scheduler {
     private static final String STORES = "store-id";
+    private static final int STORES_MAX = 1_024;
     private static final String LEADERS = "store-leader-id";
 
     private final Cluster cluster;
@@ -56,13 +58,15 @@ final class GrantHotRegion implements Scheduler {
             throw SchedulerRefused.wrongConfig("id");
         }
         long leaders = id(arguments.get(0));
-        List<Long> stores = new ArrayList<>();
-        for (String text : arguments.get(1).split(",", -1)) {
+        String[] ids = arguments.get(1).split(",", STORES_MAX + 1);
+        if (ids.length > STORES_MAX) {
+            throw SchedulerRefused.invalid("store-id names more than " + STORES_MAX + " stores");
+        }
+        Set<Long> stores = new LinkedHashSet<>();
+        for (String text : ids) {
             stores.add(id(text));
         }
-        if (!stores.contains(leaders)) {
-            stores.add(leaders);
-        }
+        stores.add(leaders);
         Map<String, Object> config = new LinkedHashMap<>();
         config.put(STORES, List.copyOf(stores));
         config.put(LEADERS, leaders);

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.Traffic;
@@ -37,7 +38,7 @@ final class HotConfig {
 
     /**
      * What was stored. A version of PD that did not know a setting yet worked otherwise, and so
-     * does this one then.
+     * does this one then. A number outside its range is replaced by the nearest valid one.
      *
      * @param plain empty: the standard ones
      */
@@ -50,7 +51,7 @@ final class HotConfig {
         old[HotSetting.WRITE_PEER_PRIORITIES.ordinal()] = BYTE_KEY;
         old[HotSetting.WRITE_LEADER_PRIORITIES.ordinal()] = List.of("key", "byte");
         old[HotSetting.RANK_FORMULA_VERSION.ordinal()] = "";
-        return new HotConfig(old).with(plain);
+        return new HotConfig(old).with(plain, HotSetting::clamp);
     }
 
     /**
@@ -58,11 +59,16 @@ final class HotConfig {
      * @throws SchedulerRefused if a value is bad
      */
     HotConfig with(Map<String, Object> plain) {
+        return with(plain, (setting, value) -> value);
+    }
+
+    private HotConfig with(
+            Map<String, Object> plain, BiFunction<HotSetting, Object, Object> adjust) {
         Object[] changed = values.clone();
         for (HotSetting setting : HotSetting.values()) {
             Object value = plain.get(setting.text());
             if (value != null) {
-                changed[setting.ordinal()] = setting.read(value);
+                changed[setting.ordinal()] = adjust.apply(setting, setting.read(value));
             }
         }
         HotConfig config = new HotConfig(changed);
@@ -87,6 +93,9 @@ final class HotConfig {
         refuseIf(
                 !(split >= 0.01 && split <= 1),
                 "invalid split-thresholds, should be in range [0.01, 1.0]");
+        for (HotSetting setting : HotSetting.values()) {
+            setting.checkRange(values[setting.ordinal()]);
+        }
     }
 
     private void check(HotSetting setting, String... forbidden) {

@@ -91,6 +91,9 @@ final class HotSearch {
                         : rank.targets(stores).stream().filter(this::takes).toList();
         for (HotStore from : sources) {
             for (HotStore to : targets) {
+                if (looks++ > LOOKS) {
+                    return best;
+                }
                 if (from != to && alike(from, to)) {
                     from.candidates().movable().forEach(peer -> weigh(from, to, peer, movesBack));
                 }

@@ -77,6 +77,10 @@ enum HotSetting {
         }
     }
 
+    private record Range(double min, double max) {}
+
+    private static final long DAY_MILLIS = 86_400_000;
+
     private final String text;
     private final Form form;
     private final Object standard;
@@ -139,6 +143,57 @@ enum HotSetting {
             return GoTime.durationMillis(duration);
         } catch (IllegalArgumentException e) {
             throw new SchedulerRefused(Problem.WRONG_TYPE, e.getMessage());
+        }
+    }
+
+    /** Returns the range of a numeric setting; durations are in milliseconds. Null for others. */
+    private Range range() {
+        return switch (this) {
+            case MIN_HOT_BYTE_RATE, MIN_HOT_KEY_RATE, MIN_HOT_QUERY_RATE, MIN_HOT_CPU_RATE ->
+                    new Range(0, 1e18);
+            case MAX_ZOMBIE_ROUNDS, MAX_PEER_NUMBER -> new Range(0, 1e6);
+            case PENDING_WEIGHT -> new Range(1, 1e6);
+            case BYTE_RATE_RANK_STEP_RATIO,
+                    KEY_RATE_RANK_STEP_RATIO,
+                    QUERY_RATE_RANK_STEP_RATIO,
+                    CPU_RATE_RANK_STEP_RATIO,
+                    COUNT_RANK_STEP_RATIO ->
+                    new Range(0, 1e6);
+            case GREAT_DEC_RATIO, MINOR_DEC_RATIO -> new Range(0, 1);
+            // Zero or less turns the comparison with the average off.
+            case SRC_TOLERANCE_RATIO, DST_TOLERANCE_RATIO -> new Range(-1e6, 1e6);
+            case SPLIT_THRESHOLDS -> new Range(0.01, 1);
+            case HISTORY_SAMPLE_DURATION, HISTORY_SAMPLE_INTERVAL -> new Range(0, DAY_MILLIS);
+            case WRITE_LEADER_PRIORITIES,
+                    WRITE_PEER_PRIORITIES,
+                    READ_PRIORITIES,
+                    STRICT_PICKING_STORE,
+                    ENABLE_FOR_TIFLASH,
+                    RANK_FORMULA_VERSION,
+                    FORBID_RW_TYPE ->
+                    null;
+        };
+    }
+
+    /** Returns the value of {@link #read} that is nearest to {@code value} and within the range. */
+    Object clamp(Object value) {
+        if (!(value instanceof Number number)) {
+            return value;
+        }
+        double clamped = Math.max(range().min, Math.min(range().max, number.doubleValue()));
+        return form == Form.NUMBER ? (Object) clamped : (Object) (long) clamped;
+    }
+
+    /** Refuses a value of {@link #read} that is outside the range. */
+    void checkRange(Object value) {
+        if (value instanceof Number number
+                && !(number.doubleValue() >= range().min && number.doubleValue() <= range().max)) {
+            throw SchedulerRefused.wrongConfig(
+                    "invalid %s, should be in range [%s, %s]"
+                            .formatted(
+                                    text,
+                                    write(clamp(-Double.MAX_VALUE)),
+                                    write(clamp(Double.MAX_VALUE))));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -43,16 +44,26 @@ final class PausedStores {
      */
     Map<String, Object> changed(Map<String, Object> input) {
         TreeMap<Long, List<KeySpan>> changed = new TreeMap<>(stores);
-        if (input.get("store_id") instanceof Number number) {
-            long id = number.longValue();
-            if (cluster.stores().get(id) == null) {
-                throw SchedulerRefused.unknownStore(id);
-            }
-            if (input.get("ranges") instanceof List<?> ranges) {
-                changed.put(id, Ranges.ofArguments(ranges.stream().map(String::valueOf).toList()));
-            } else {
-                changed.putIfAbsent(id, Ranges.ALL);
-            }
+        Object ranges = input.get("ranges");
+        if (input.get("store_id") == null && ranges == null) {
+            return Values.plain(changed);
+        }
+        Long id = Ids.of(input.get("store_id"));
+        if (id == null) {
+            throw SchedulerRefused.invalid("please input a right store id");
+        }
+        if (cluster.stores().get(id) == null) {
+            throw SchedulerRefused.unknownStore(id);
+        }
+        if (ranges == null) {
+            changed.putIfAbsent(id, Ranges.ALL);
+        } else if (ranges instanceof List<?> keys
+                && keys.size() % 2 == 0
+                && keys.stream().allMatch(String.class::isInstance)) {
+            changed.put(id, Ranges.ofArguments(keys.stream().map(String::valueOf).toList()));
+        } else {
+            throw SchedulerRefused.invalid(
+                    "invalid argument for 'ranges': expected pairs of start and end keys");
         }
         return Values.plain(changed);
     }

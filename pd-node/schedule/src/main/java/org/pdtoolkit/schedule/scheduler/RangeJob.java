@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.rule.GoTime;
@@ -85,7 +86,7 @@ record RangeJob(
                 engine,
                 timeout(input.getOrDefault("timeout", TIMEOUT)),
                 spans,
-                text(input, "alias"),
+                Values.name("alias", text(input, "alias")),
                 now,
                 0,
                 0,
@@ -152,10 +153,10 @@ record RangeJob(
             return new RangeJob(
                     ((Number) plain.get("job-id")).longValue(),
                     Rule.valueOf(constant(plain.get("rule"))),
-                    (String) plain.get("engine"),
+                    Objects.requireNonNull((String) plain.get("engine")),
                     ((Number) plain.get("timeout")).longValue() / NANOS,
                     Ranges.of(plain.get("ranges")),
-                    (String) plain.get("alias"),
+                    Objects.requireNonNull((String) plain.get("alias")),
                     millis(plain.get("create")),
                     millis(plain.get("start")),
                     millis(plain.get("finish")),

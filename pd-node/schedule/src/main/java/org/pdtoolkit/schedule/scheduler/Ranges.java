@@ -13,6 +13,9 @@ import org.pdtoolkit.schedule.region.KeySpan;
 final class Ranges {
     static final List<KeySpan> ALL = List.of(KeySpan.ALL);
 
+    /** Schedulers go through all of their ranges for each region that they pick. */
+    static final int RANGES_MAX = 1_024;
+
     private static final String START = "start-key";
     private static final String END = "end-key";
 
@@ -65,7 +68,26 @@ final class Ranges {
         for (int i = 0; i + 1 < arguments.size(); i += 2) {
             spans.add(new KeySpan(unescape(arguments.get(i)), unescape(arguments.get(i + 1))));
         }
-        return spans.isEmpty() ? ALL : List.copyOf(spans);
+        return spans.isEmpty() ? ALL : checked(spans);
+    }
+
+    /**
+     * Validates the ranges of a request. Stored ranges are loaded without this check; an inverted
+     * one holds no region.
+     */
+    static List<KeySpan> checked(List<KeySpan> spans) {
+        if (spans.size() > RANGES_MAX) {
+            throw SchedulerRefused.invalid(
+                    "got " + spans.size() + " key ranges, expected at most " + RANGES_MAX);
+        }
+        for (KeySpan span : spans) {
+            if (!span.contains(span.start())) {
+                throw SchedulerRefused.invalid(
+                        "invalid key range: start key %s is not below end key %s (both in hex)"
+                                .formatted(span.start().toHex(), span.end().toHex()));
+            }
+        }
+        return List.copyOf(spans);
     }
 
     static Bytes unescape(String text) {

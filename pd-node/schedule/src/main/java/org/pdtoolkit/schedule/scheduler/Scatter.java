@@ -2,8 +2,9 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,10 +42,16 @@ public final class Scatter {
     /** After so long without a new region a group is forgotten. */
     private static final long GROUP_MILLIS = 180_000;
 
+    private static final int GROUPS_MAX = 16_384;
+    private static final int GROUP_NAME_MAX = 1_024;
+
     private final Cluster cluster;
     private final Operators operators;
     private final LongConsumer toCheck;
-    private final Map<String, ScatterGroup> groups = new HashMap<>();
+
+    /** The least recently used first. */
+    private final Map<String, ScatterGroup> groups = new LinkedHashMap<>(16, 0.75f, true);
+
     private ScatterWatch watch = ScatterWatch.NONE;
 
     /**
@@ -74,6 +81,13 @@ public final class Scatter {
      * @throws OperatorRefused if the region cannot be moved now; later it may
      */
     public Operator scatter(Region region, String group, boolean freeRemovals) {
+        if (group.length() > GROUP_NAME_MAX) {
+            throw new OperatorRefused(
+                    "the group name has "
+                            + group.length()
+                            + " characters, expected at most "
+                            + GROUP_NAME_MAX);
+        }
         forgetOldGroups();
         if (placed(region, group, DESCRIPTION)) {
             return null;
@@ -86,13 +100,21 @@ public final class Scatter {
         counts.usedAt(cluster.now());
         Plan plan = new Plan(region, counts, false);
         plan.choose();
-        Operator operator = null;
-        try {
-            operator = plan.operator(DESCRIPTION, freeRemovals, Kind.ADMIN);
-        } finally {
-            plan.count(operator == null && !plan.unchanged());
-        }
+        Operator operator = plan.operator(DESCRIPTION, freeRemovals, Kind.ADMIN);
+        plan.count();
         return operator == null ? null : operator.info(GROUP, group).priority(Priority.HIGH);
+    }
+
+    /**
+     * Starts the operator that {@link #scatter} has just returned. If it is refused, usually by a
+     * store's remove-peer limit, its region no longer counts for the group.
+     */
+    public boolean start(Operator operator) {
+        if (operators.add(operator)) {
+            return true;
+        }
+        groups.get(operator.info().get(GROUP)).undoPlace();
+        return false;
     }
 
     /**
@@ -112,7 +134,12 @@ public final class Scatter {
     }
 
     private void forgetOldGroups() {
-        groups.values().removeIf(group -> cluster.now() - group.usedAt() > GROUP_MILLIS);
+        Iterator<ScatterGroup> oldest = groups.values().iterator();
+        while (oldest.hasNext()
+                && (cluster.now() - oldest.next().usedAt() > GROUP_MILLIS
+                        || groups.size() > GROUPS_MAX)) {
+            oldest.remove();
+        }
     }
 
     private boolean placed(Region region, String group, String description) {
@@ -291,25 +318,11 @@ public final class Scatter {
             }
         }
 
-        /**
-         * Books where the region will be.
-         *
-         * @param stays it was to move, but cannot
-         */
-        void count(boolean stays) {
-            if (stays) {
-                region.peers().forEach(peer -> countPeer(peer.storeId()));
-            } else {
-                peers.keySet().forEach(this::countPeer);
-            }
-            long leads = stays ? region.leader().storeId() : leader;
-            counts.addLeaders(leads, 1);
-            tell(leads, true);
-        }
-
-        private void countPeer(long storeId) {
-            counts.addPeers(storeId, 1);
-            tell(storeId, false);
+        /** Counts the region for its group, on the stores where it will be. */
+        void count() {
+            counts.place(peers.keySet(), leader);
+            peers.keySet().forEach(storeId -> tell(storeId, false));
+            tell(leader, true);
         }
 
         private void tell(long storeId, boolean leads) {

@@ -2,11 +2,14 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** How often regions of a group were given a peer, and a leader, on each store. */
 final class ScatterGroup {
     private final Map<Long, Integer> peers = new HashMap<>();
     private final Map<Long, Integer> leaders = new HashMap<>();
+    private Set<Long> lastStores = Set.of();
+    private long lastLeader;
     private long usedAt;
 
     int peers(long storeId) {
@@ -23,6 +26,23 @@ final class ScatterGroup {
 
     void addLeaders(long storeId, int more) {
         leaders.merge(storeId, more, Integer::sum);
+    }
+
+    /** Counts one region. */
+    void place(Set<Long> stores, long leader) {
+        lastStores = stores;
+        lastLeader = leader;
+        addLast(1);
+    }
+
+    /** Reverts the last {@link #place}. */
+    void undoPlace() {
+        addLast(-1);
+    }
+
+    private void addLast(int more) {
+        lastStores.forEach(storeId -> addPeers(storeId, more));
+        addLeaders(lastLeader, more);
     }
 
     /** Monotonic milliseconds. */

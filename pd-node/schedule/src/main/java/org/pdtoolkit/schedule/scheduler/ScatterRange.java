@@ -142,8 +142,20 @@ final class ScatterRange implements Scheduler {
             throw new SchedulerRefused(
                     Problem.FIXED, "Cannot change the range name, please delete this schedule");
         }
-        Bytes start = input.containsKey(START) ? key(input, START) : span.start();
-        Bytes end = input.containsKey(END) ? key(input, END) : span.end();
+        Bytes start = requestedKey(input, START, span.start());
+        Bytes end = requestedKey(input, END, span.end());
+        Ranges.checked(List.of(new KeySpan(start, end)));
         return new Change(config(rangeName, start, end), null);
+    }
+
+    private static Bytes requestedKey(Map<String, Object> input, String name, Bytes current) {
+        if (input.get(name) == null) {
+            return current;
+        }
+        if (!(input.get(name) instanceof String)) {
+            throw SchedulerRefused.invalid(
+                    "invalid argument for '" + name + "': expected a string");
+        }
+        return key(input, name);
     }
 }

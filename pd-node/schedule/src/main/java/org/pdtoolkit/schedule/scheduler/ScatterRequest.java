@@ -1,7 +1,9 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +11,6 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
@@ -19,21 +20,23 @@ import org.pdtoolkit.schedule.region.Region;
  * <p>Thread: the owner of the cluster.
  */
 public final class ScatterRequest {
-    private static final int RETRIES_MAX = 30;
+    /** Regions in one call of {@link #work}, so that heartbeats get their turn in between. */
+    private static final int REGIONS_A_CALL = 1_024;
+
+    /** Calls in a row that may find no peer ids before that counts as a failure. */
     private static final int WAITS_MAX = 600;
 
     private final Cluster cluster;
-    private final Operators operators;
     private final Scatter scatter;
     private final String group;
     private final boolean freeRemovals;
     private final Set<Long> left;
-    private final Map<Long, String> failures = new TreeMap<>(Long::compareUnsigned);
+    private final Map<Long, String> failures = new HashMap<>();
     private final int regions;
     private final Retries retries;
 
-    /** Whether ids for new peers have run out: more come soon, which is no failed try. */
-    private boolean lacksIds;
+    /** The regions that the current attempt has not reached yet. */
+    private final Deque<Long> untried = new ArrayDeque<>();
 
     private int waits;
 
@@ -43,56 +46,65 @@ public final class ScatterRequest {
      */
     public ScatterRequest(
             Cluster cluster,
-            Operators operators,
             Scatter scatter,
             Collection<Long> regionIds,
             String group,
             int retries,
             boolean freeRemovals) {
         this.cluster = cluster;
-        this.operators = operators;
         this.scatter = scatter;
         this.group = group;
         this.freeRemovals = freeRemovals;
         left = new LinkedHashSet<>(regionIds);
         regions = left.size();
-        this.retries = new Retries(Math.min(retries, RETRIES_MAX));
+        this.retries = new Retries(retries);
     }
 
     /** Goes on with the request if it is time; returns whether it is done. */
     public boolean work() {
-        if (!retries.due(cluster.now())) {
-            return left.isEmpty() || retries.over();
+        if (untried.isEmpty() && retries.due(cluster.now())) {
+            untried.addAll(left);
         }
-        lacksIds = false;
-        left.removeIf(this::scattered);
-        if (!lacksIds || ++waits > WAITS_MAX) {
-            retries.tried(cluster.now());
+        for (int i = 0; i < REGIONS_A_CALL && !untried.isEmpty() && attempt(untried.peek()); i++) {
+            untried.remove();
+            if (untried.isEmpty()) {
+                retries.tried(cluster.now());
+            }
         }
         return left.isEmpty() || retries.over();
     }
 
-    private boolean scattered(long id) {
+    /** Returns false if the region has to wait for peer ids, which is not a failed attempt. */
+    private boolean attempt(long id) {
         String name = Long.toUnsignedString(id);
         Region region = cluster.regions().get(id);
         if (region == null) {
             if (failures.put(id, "failed to find region " + name) == null) {
                 scatter.unknown();
             }
-            return false;
+            return true;
         }
         try {
             Operator operator = scatter.scatter(region, group, freeRemovals);
-            if (operator == null || operators.add(operator)) {
+            if (operator == null || scatter.start(operator)) {
                 failures.remove(id);
-                return true;
+                left.remove(id);
+            } else {
+                failures.put(
+                        id,
+                        "region "
+                                + name
+                                + " failed to add operator: "
+                                + operator.info().get("cancel-reason"));
             }
-            failures.put(id, "region " + name + " failed to add operator");
         } catch (OperatorRefused e) {
             failures.put(id, e.getMessage());
-            lacksIds |= e.passing();
+            if (e.passing()) {
+                return ++waits > WAITS_MAX;
+            }
         }
-        return false;
+        waits = 0;
+        return true;
     }
 
     /** Regions that are on their way, or fine where they are. */
@@ -100,8 +112,15 @@ public final class ScatterRequest {
         return regions - left.size();
     }
 
+    /** Returns the share of the regions that were processed, from 0 to 100. */
+    public long percentage() {
+        return left.isEmpty() ? 100 : 100 - 100L * left.size() / regions;
+    }
+
     /** Why the others are not, by their ids. */
     public Map<Long, String> failures() {
-        return Collections.unmodifiableMap(failures);
+        Map<Long, String> all = new TreeMap<>(Long::compareUnsigned);
+        left.forEach(id -> all.put(id, failures.getOrDefault(id, "the request timed out")));
+        return all;
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /** Makes schedulers of every type that there is, from arguments or from a kept configuration. */
 final class SchedulerMaker {
@@ -66,11 +67,9 @@ final class SchedulerMaker {
                 if (arguments.size() != 3) {
                     throw SchedulerRefused.wrongConfig("ranges and name");
                 }
-                config.putAll(
-                        ScatterRange.config(
-                                arguments.get(2),
-                                Ranges.unescape(arguments.get(0)),
-                                Ranges.unescape(arguments.get(1))));
+                KeySpan span = Ranges.ofArguments(arguments.subList(0, 2)).get(0);
+                String name = Values.name("range_name", arguments.get(2));
+                config.putAll(ScatterRange.config(name, span.start(), span.end()));
             }
             case BALANCE_RANGE -> config.putAll(BalanceRange.config(arguments, cluster.unix()));
             case GRANT_HOT_REGION -> config.putAll(GrantHotRegion.config(arguments));

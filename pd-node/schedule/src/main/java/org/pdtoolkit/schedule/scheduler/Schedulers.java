@@ -81,6 +81,12 @@ public final class Schedulers {
     /** By the names of the schedulers, as they are on disk or about to be. */
     private final Map<String, Map<String, Object>> stored = new HashMap<>();
 
+    /** The same as they are on disk. A write that failed leaves a difference, and is repeated. */
+    private final Map<String, Map<String, Object>> durable = new HashMap<>();
+
+    /** Schedulers whose records are invalid. Only a client's request replaces such a record. */
+    private Set<String> invalid = Set.of();
+
     public Schedulers(Cluster cluster, Operators operators) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
@@ -94,15 +100,23 @@ public final class Schedulers {
                 .toList();
     }
 
+    /** Like {@link #follow(List, Map, Set)}, without invalid records. */
+    public List<String> follow(List<Entry> entries, Map<String, Map<String, Object>> configs) {
+        return follow(entries, configs, Set.of());
+    }
+
     /**
      * Starts, changes and stops schedulers until they are what was stored. The kept configuration
      * of a scheduler wins over its arguments.
      *
      * @param entries empty: the standard ones
      * @param configs all that are kept, by the names of the schedulers
+     * @param unreadable the schedulers whose records are invalid, and so not in {@code configs}
      * @return why some do not run: they are unknown, or a value is bad
      */
-    public List<String> follow(List<Entry> entries, Map<String, Map<String, Object>> configs) {
+    public List<String> follow(
+            List<Entry> entries, Map<String, Map<String, Object>> configs, Set<String> unreadable) {
+        invalid = Set.copyOf(unreadable);
         list = entries.isEmpty() ? standard() : List.copyOf(entries);
         List<String> problems = new ArrayList<>();
         Set<String> wanted = new HashSet<>();
@@ -127,8 +141,10 @@ public final class Schedulers {
                 running.remove(name).scheduler.stop();
             }
         }
+        durable.clear();
+        configs.forEach((name, config) -> durable.put(name, Values.normal(config)));
         stored.clear();
-        configs.forEach((name, config) -> stored.put(name, Values.normal(config)));
+        stored.putAll(durable);
         return problems;
     }
 
@@ -164,6 +180,8 @@ public final class Schedulers {
             throw new SchedulerRefused(Problem.EXISTS);
         }
         List<Entry> longer = new ArrayList<>(list);
+        // An entry of this name could not be started.
+        longer.removeIf(listed -> runs(listed, scheduler.name()));
         Entry entry = new Entry(type.listed(), arguments, false);
         int disabled = longer.indexOf(new Entry(type.listed(), arguments, true));
         if (disabled >= 0) {
@@ -175,23 +193,31 @@ public final class Schedulers {
                 longer, Map.of(scheduler.name(), scheduler.config()), "The scheduler is created.");
     }
 
-    /** One scheduler less. A standard one stays in the list, so that it does not come back. */
+    /**
+     * One scheduler less, or the entry or invalid record of one that could not be started. A
+     * standard one stays in the list, so that it does not come back.
+     */
     public Changes remove(String name) {
-        Scheduler scheduler = get(name);
-        List<Entry> shorter = new ArrayList<>(list);
+        List<Entry> shorter = new ArrayList<>();
         for (Entry entry : list) {
-            if (entry.disabled() || !name(scheduler.type(), entry).equals(name)) {
-                continue;
-            }
-            if (entry.type().equals(scheduler.type().listed())) {
-                int place = shorter.indexOf(entry);
-                shorter.remove(place);
-                if (SchedulerType.STANDARD.contains(scheduler.type())) {
-                    shorter.add(place, new Entry(entry.type(), entry.arguments(), true));
-                }
+            if (!runs(entry, name)) {
+                shorter.add(entry);
+            } else if (standard().stream().anyMatch(own -> own.type().equals(entry.type()))) {
+                shorter.add(new Entry(entry.type(), entry.arguments(), true));
             }
         }
+        if (shorter.equals(list) && !invalid.contains(name)) {
+            throw new SchedulerRefused(Problem.NOT_FOUND);
+        }
         return new Changes(shorter, Map.of(name, Map.of()), "The scheduler is removed.");
+    }
+
+    /** Whether the entry asks for this scheduler. */
+    private static boolean runs(Entry entry, String name) {
+        return !entry.disabled()
+                && SchedulerType.ofListed(entry.type())
+                        .filter(type -> name(type, entry).equals(name))
+                        .isPresent();
     }
 
     /**
@@ -337,15 +363,16 @@ public final class Schedulers {
     }
 
     /**
-     * What schedulers have found out since the last call and will need again, such as which store
-     * is slow. By the names of the schedulers.
+     * What schedulers have found out and is not stored yet, such as which store is slow. By the
+     * names of the schedulers.
      */
     public Map<String, Map<String, Object>> takeChanges() {
         Map<String, Map<String, Object>> changes = new TreeMap<>();
         running.forEach(
                 (name, turn) -> {
                     Map<String, Object> config = turn.scheduler.config();
-                    if (!config.equals(stored.put(name, config))) {
+                    if (!invalid.contains(name) && !config.equals(durable.get(name))) {
+                        stored.put(name, config);
                         changes.put(name, config);
                     }
                 });

@@ -40,7 +40,7 @@ final class ShuffleHotRegion implements Scheduler {
 
     static Map<String, Object> config(List<String> arguments) {
         try {
-            return Map.of(LIMIT, arguments.isEmpty() ? 1 : Long.parseLong(arguments.get(0)));
+            return withLimit(arguments.isEmpty() ? 1 : Long.parseLong(arguments.get(0)));
         } catch (NumberFormatException e) {
             throw SchedulerRefused.wrongConfig(LIMIT);
         }
@@ -48,7 +48,7 @@ final class ShuffleHotRegion implements Scheduler {
 
     @Override
     public void become(Map<String, Object> config) {
-        limit = Values.stored(config, LIMIT, 1);
+        limit = Values.stored(config, LIMIT, 1, Integer.MAX_VALUE);
     }
 
     @Override
@@ -120,10 +120,14 @@ final class ShuffleHotRegion implements Scheduler {
 
     @Override
     public Change changed(Map<String, Object> input) {
-        Long wanted = Values.whole(input.get(LIMIT), 1, Long.MAX_VALUE);
+        return new Change(withLimit(input.get(LIMIT)), null);
+    }
+
+    private static Map<String, Object> withLimit(Object value) {
+        Long wanted = Values.whole(value, 1, Integer.MAX_VALUE);
         if (wanted == null) {
             throw SchedulerRefused.invalid("invalid limit");
         }
-        return new Change(Map.of(LIMIT, wanted), null);
+        return Map.of(LIMIT, wanted);
     }
 }

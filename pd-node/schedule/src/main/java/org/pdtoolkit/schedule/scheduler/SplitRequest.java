@@ -44,7 +44,7 @@ public final class SplitRequest {
     private long waitUntil;
 
     /**
-     * @param retries how often, after the first time
+     * @param retries how often, after the first time; at most 30
      * @param toCheck is told the id of each region that first needs its replicas
      */
     public SplitRequest(
@@ -69,16 +69,21 @@ public final class SplitRequest {
             waitUntil = cluster.now() + WAIT_MILLIS;
             retries.tried(cluster.now());
         }
-        return left.isEmpty() || (awaited.isEmpty() && retries.over());
+        return awaited.isEmpty() && (retries.over() || left.stream().allMatch(this::isBoundary));
+    }
+
+    /** No retry can split at a key that starts a region already. */
+    private boolean isBoundary(Bytes key) {
+        Region region = cluster.regions().at(key);
+        return region != null && region.startKey().equals(key);
     }
 
     private void collect() {
         Iterator<Bytes> waiting = awaited.iterator();
         while (waiting.hasNext()) {
             Bytes key = waiting.next();
-            Region region = cluster.regions().at(key);
-            if (region != null && region.startKey().equals(key)) {
-                newRegions.add(region.id());
+            if (isBoundary(key)) {
+                newRegions.add(cluster.regions().at(key).id());
                 left.remove(key);
                 waiting.remove();
             }

@@ -5,11 +5,15 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.store.Ids;
 
 /** Reads the plain values that clients send and that were stored. */
 final class Values {
+    private static final int NAME_LENGTH_MAX = 256;
+
     private Values() {}
 
     /**
@@ -21,14 +25,30 @@ final class Values {
             return null;
         }
         double exact = number.doubleValue();
-        long whole = number.longValue();
+        if (!(number instanceof Long) && !(Math.abs(exact) < Long.MAX_VALUE)) {
+            return null;
+        }
+        long whole = number instanceof Long integer ? integer : (long) exact;
         return exact == whole && whole >= min && whole <= max ? (Long) whole : null;
     }
 
-    /** The stored number, or else the standard one. */
-    static long stored(Map<String, Object> config, String name, long standard) {
-        Long value = whole(config.get(name), 1, Long.MAX_VALUE);
-        return value == null ? standard : value;
+    /** Returns the stored number if it is from 1 to {@code max}, or else the default. */
+    static int stored(Map<String, Object> config, String name, int byDefault, int max) {
+        Long value = whole(config.get(name), 1, max);
+        return value == null ? byDefault : value.intValue();
+    }
+
+    /** Returns a name that a client chose, unless it is too long. */
+    static String name(String setting, String name) {
+        if (name.length() > NAME_LENGTH_MAX) {
+            throw SchedulerRefused.invalid(
+                    setting
+                            + " has "
+                            + name.length()
+                            + " characters, expected at most "
+                            + NAME_LENGTH_MAX);
+        }
+        return name;
     }
 
     /** The same with every whole number as a {@code Long}, so that it can be compared. */
@@ -56,9 +76,7 @@ final class Values {
         List<Long> ids = new ArrayList<>();
         if (plain instanceof Collection<?> list) {
             for (Object id : list) {
-                if (id instanceof Number number) {
-                    ids.add(number.longValue());
-                }
+                Optional.ofNullable(Ids.of(id)).ifPresent(ids::add);
             }
         }
         return ids;

@@ -60,8 +60,7 @@ class AffinityCheckerTest {
     void theFirstWholeRegionSaysWhereAllOthersGo() {
         assertFalse(groups.binds(first), "until the group has a place, balance is free");
         assertEquals("none", scenario.answer(first));
-        assertEquals(
-                List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 3L))), groups.takeDecided());
+        assertEquals(List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 3L))), groups.unstored());
         assertTrue(groups.binds(second));
         assertFalse(groups.binds(outside));
         assertEquals(
@@ -74,13 +73,12 @@ class AffinityCheckerTest {
     @Test
     void aRegionWithoutAllReplicasSaysNothing() {
         scenario.answer(region(1, "b", "c", "{1*,2}"));
-        assertEquals(List.of(), groups.takeDecided());
+        assertEquals(List.of(), groups.unstored());
     }
 
     @Test
     void aSilentStoreHoldsTheGroupUpAndALostOneFreesIt() {
         scenario.answer(first);
-        groups.takeDecided();
         later(MINUTE);
         assertTrue(groups.binds(second), "the store may be back soon");
         assertEquals("none", scenario.answer(second));
@@ -89,8 +87,7 @@ class AffinityCheckerTest {
         assertFalse(groups.binds(second));
         region(1, "b", "c", "{1*,2,4}");
         assertEquals("none", scenario.answer(scenario.cluster.regions().get(1)));
-        assertEquals(
-                List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 4L))), groups.takeDecided());
+        assertEquals(List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 4L))), groups.unstored());
     }
 
     @Test

@@ -1,9 +1,13 @@
 package org.pdtoolkit.schedule.checker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +132,40 @@ class MergeCheckerTest {
         put(3, "t", "x", "2,5,6*", mib);
         put(4, "x", "", "1,2,4*", targetMib);
         assertEquals(done, target(3));
+    }
+
+    @Test
+    void aNewLeaderMergesOnlyRegionsThatBothHaveSentItAHeartbeat() {
+        scenario.cluster.regions().forgetReports();
+        assertEquals("none", target(3));
+        put(3, "t", "x", "2,5,6*", 1);
+        assertEquals("none", target(3));
+        put(2, "a", "t", "1,4*,5", 200);
+        assertEquals("r3 into r2", target(3));
+    }
+
+    @Test
+    void aNewLeaderRemovesNoPeerOfARegionThatHasSentItNoHeartbeat() {
+        put(2, "a", "t", "1,4*,5,6", 200);
+        Supplier<List<Operator>> check =
+                () -> scenario.check().check(scenario.cluster.regions().get(2), Trail.SILENT);
+        assertEquals("remove-orphan-peer", check.get().get(0).description());
+
+        scenario.cluster.regions().forgetReports();
+
+        assertEquals(List.of(), check.get());
+    }
+
+    @Test
+    void splitsBeyondTheLimitOfMemoryStillHoldMergesBack() {
+        RecentRegions splits = new RecentRegions(scenario.cluster, () -> HOUR);
+        LongStream.rangeClosed(1, RecentRegions.REGIONS_MAX).forEach(splits::add);
+        assertFalse(splits.contains(-1));
+
+        splits.add(-2);
+        assertTrue(splits.contains(1));
+        scenario.cluster.now(scenario.cluster.now() + HOUR);
+        assertFalse(splits.contains(1));
     }
 
     @Test

@@ -49,6 +49,7 @@ class StoreShareTest {
             all.add(Fixture.store(cluster, all.size() + 1, values));
         }
         double expected = 1.0 / Integer.parseInt(weight.substring(2));
-        assertEquals(expected, StoreShare.weight(all.get(store - 1), all, labels, count), 1e-9, id);
+        assertEquals(
+                expected, new StoreWeights(all, labels, count).of(all.get(store - 1)), 1e-9, id);
     }
 }

@@ -23,6 +23,8 @@ import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
@@ -69,8 +71,7 @@ class ScatterTest {
     void theRegionsOfAGroupAreSpreadEvenly() {
         List<Long> ids = LongStream.rangeClosed(1, 60).boxed().toList();
         ids.forEach(id -> region(id, "{1*,2,3}"));
-        ScatterRequest request =
-                new ScatterRequest(crowd.cluster, crowd.operators, scatter, ids, "table", 5, true);
+        ScatterRequest request = new ScatterRequest(crowd.cluster, scatter, ids, "table", 5, true);
         assertTrue(request.work(), () -> request.failures().toString());
         stores.obey();
         assertEquals(60, request.processed());
@@ -116,7 +117,7 @@ class ScatterTest {
         List<Long> ids = List.of(1L, 2L, 9L);
         region(1, "{1*,2,3}");
         region(2, "{1*,2,3}");
-        new ScatterRequest(crowd.cluster, crowd.operators, scatter, ids, "", 1, false).work();
+        new ScatterRequest(crowd.cluster, scatter, ids, "", 1, false).work();
         scatter.scatter(crowd.cluster.regions().get(2), "", false);
         assertEquals(List.of(End.STAYS, End.MOVES, End.UNKNOWN, End.RUNS), ends);
         assertEquals(Map.of(1L, 1, 2L, 1, 3L, 1, 4L, 1, 5L, 1, 6L, 1), peers);
@@ -147,8 +148,7 @@ class ScatterTest {
     void whatCannotBeScatteredNowIsTriedAgain() {
         region(1, "{1*,2}");
         ScatterRequest request =
-                new ScatterRequest(
-                        crowd.cluster, crowd.operators, scatter, List.of(1L, 9L), "", 2, false);
+                new ScatterRequest(crowd.cluster, scatter, List.of(1L, 9L), "", 2, false);
         assertFalse(request.work());
         assertEquals("failed to find region 9", request.failures().get(9L));
         region(1, "{1*,2,3}");
@@ -173,12 +173,87 @@ class ScatterTest {
         Scatter onIt = new Scatter(cluster, operators, toCheck::add);
         // The first region of a group stays where it is, the next one needs new peers.
         onIt.scatter(Fixture.region(2, "{1*,2,3}"), "g", false);
-        ScatterRequest request =
-                new ScatterRequest(cluster, operators, onIt, List.of(1L), "g", 0, false);
+        ScatterRequest request = new ScatterRequest(cluster, onIt, List.of(1L), "g", 0, false);
         assertFalse(request.work());
         ids.set(1_001);
         assertTrue(request.work());
         assertEquals(1, request.processed());
+    }
+
+    @Test
+    void theRemovePeerLimitHoldsBackRegionsWithDataAndRetriesStillSpreadThemEvenly() {
+        List<Long> ids = LongStream.rangeClosed(1, 48).boxed().toList();
+        ids.forEach(id -> crowd.put(region(id, "{1*,2,3}"), 96));
+        ScatterRequest request = new ScatterRequest(crowd.cluster, scatter, ids, "g", 30, false);
+
+        assertFalse(request.work());
+        assertTrue(request.failures().size() > 40);
+        assertEquals(
+                "region 48 failed to add operator: exceed store limit",
+                request.failures().get(48L));
+
+        while (!request.work()) {
+            stores.obey();
+            crowd.cluster.now(crowd.cluster.now() + 1_000);
+            LongStream.rangeClosed(1, 6).forEach(id -> crowd.state(id, "up"));
+        }
+        stores.obey();
+        assertEquals(Map.of(), request.failures());
+        assertTrue(spread(null) <= 2, "peers differ by " + spread(null));
+    }
+
+    @Test
+    void peerIdsThatComeInBatchesNeitherSkewNorStallARequest() {
+        AtomicLong next = new AtomicLong(1_000);
+        AtomicLong available = new AtomicLong();
+        Cluster cluster =
+                new Cluster(
+                        () ->
+                                available.getAndDecrement() > 0
+                                        ? next.incrementAndGet()
+                                        : PeerIds.NONE,
+                        new SplittableRandom(1));
+        Fixture.stores(cluster, 6);
+        List<Long> ids = LongStream.rangeClosed(1, 48).boxed().toList();
+        ids.forEach(id -> cluster.regions().put(region(id, "{1*,2,3}")));
+        Operators operators = new Operators(cluster);
+        Scatter spreading = new Scatter(cluster, operators, toCheck::add);
+
+        for (boolean skipStoreLimit : List.of(false, true)) {
+            ScatterRequest request =
+                    new ScatterRequest(
+                            cluster, spreading, ids, "g" + skipStoreLimit, 0, skipStoreLimit);
+            for (int calls = 0; !request.work(); calls++) {
+                assertTrue(calls < 8, "48 regions need at most 144 ids");
+                available.set(32);
+            }
+            if (!skipStoreLimit) {
+                operators.cancelAll(CancelReason.ADMIN_STOP);
+                operators.takeCommands();
+            }
+        }
+
+        new ObedientStores(cluster, operators).obey();
+        for (long store = 1; store <= 6; store++) {
+            assertEquals(24, cluster.regions().on(store).count(), 1);
+        }
+    }
+
+    @Test
+    void noRetryLimitKeepsASplitRequestForEver() {
+        region(1, "{1*,2}");
+        SplitRequest request =
+                new SplitRequest(
+                        crowd.cluster,
+                        crowd.operators,
+                        List.of(Bytes.utf8("0001x")),
+                        Integer.MAX_VALUE,
+                        toCheck::add);
+
+        for (int tries = 0; !request.work(); tries++) {
+            assertTrue(tries < Retries.RETRIES_MAX);
+            crowd.cluster.now(crowd.cluster.now() + 60_000);
+        }
     }
 
     @Test

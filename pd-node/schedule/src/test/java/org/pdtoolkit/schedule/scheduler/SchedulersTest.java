@@ -154,6 +154,13 @@ class SchedulersTest {
     }
 
     @Test
+    void findingsAreOfferedAgainUntilTheyAreStored() {
+        start(0, 0);
+
+        assertEquals(schedulers.takeChanges(), schedulers.takeChanges());
+    }
+
+    @Test
     void aPausedSchedulerDoesNothingUntilItsTimeIsUp() {
         start(30, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);

@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
@@ -72,10 +73,15 @@ public final class OperatorRequests {
     }
 
     private static long number(Map<String, Object> body, String name, String missing) {
-        if (body.get(name) instanceof Number number) {
-            return number.longValue();
+        Long id = Ids.of(body.get(name));
+        if (id == null) {
+            throw new Refusal(
+                    RequestErrors.OPERATOR_FIELD,
+                    body.get(name) instanceof Number
+                            ? "invalid " + name + ": expected an unsigned 64-bit integer"
+                            : missing);
         }
-        throw new Refusal(RequestErrors.OPERATOR_FIELD, missing);
+        return id;
     }
 
     private static void start(Scheduling state, List<Operator> operators) {
@@ -133,8 +139,8 @@ public final class OperatorRequests {
 
     private static Request transferRegion(Map<String, Object> body) {
         long regionId = number(body, REGION, NO_REGION);
-        if (!(body.get("to_store_ids") instanceof List<?> ids)
-                || !ids.stream().allMatch(Number.class::isInstance)) {
+        List<Long> ids = Ids.ofList(body.get("to_store_ids"));
+        if (ids == null) {
             throw new Refusal(
                     RequestErrors.OPERATOR_FIELD, "invalid store ids to transfer region to");
         }
@@ -147,10 +153,7 @@ public final class OperatorRequests {
         for (int i = 0; i < ids.size(); i++) {
             Object role = roles.size() == ids.size() ? roles.get(i) : null;
             wanted.put(
-                    ((Number) ids.get(i)).longValue(),
-                    role instanceof String text && !text.isEmpty()
-                            ? Rule.Role.of(text).orElse(Rule.Role.VOTER)
-                            : null);
+                    ids.get(i), role instanceof String text && !text.isEmpty() ? role(text) : null);
         }
         return state -> {
             Cluster cluster = state.cluster();
@@ -167,6 +170,18 @@ public final class OperatorRequests {
                             Orders.moveRegion(
                                     cluster, region, "admin-move-region", wanted, Kind.ADMIN)));
         };
+    }
+
+    private static Rule.Role role(String name) {
+        return Rule.Role.of(name)
+                .orElseThrow(
+                        () ->
+                                new Refusal(
+                                        RequestErrors.OPERATOR_FIELD,
+                                        "invalid peer role '"
+                                                + name
+                                                + "': expected leader, voter,"
+                                                + " follower or learner"));
     }
 
     private static Request transferPeer(Map<String, Object> body) {
@@ -279,6 +294,7 @@ public final class OperatorRequests {
             List<Bytes> keys = new ArrayList<>();
             if (policy == Command.SplitPolicy.USE_KEY) {
                 texts.forEach(text -> keys.add(key(text)));
+                checkSplitKeys(region, keys);
             }
             start(
                     state,
@@ -291,6 +307,27 @@ public final class OperatorRequests {
                                     keys,
                                     Kind.ADMIN)));
         };
+    }
+
+    /** TiKV refuses the whole split otherwise, and the operator would only time out. */
+    private static void checkSplitKeys(Region region, List<Bytes> keys) {
+        if (keys.stream().allMatch(region.startKey()::equals)) {
+            throw new Refusal(
+                    RequestErrors.OPERATOR_FIELD,
+                    "policy usekey needs a key that is not the region's start key");
+        }
+        for (Bytes key : keys) {
+            if (!region.contains(key)) {
+                throw new Refusal(
+                        RequestErrors.OPERATOR_FIELD,
+                        "split key %s is not inside region %s [%s, %s)"
+                                .formatted(
+                                        key.toHex(),
+                                        Long.toUnsignedString(region.id()),
+                                        region.startKey().toHex(),
+                                        region.endKey().toHex()));
+            }
+        }
     }
 
     private static Command.SplitPolicy policy(String name) {
@@ -319,8 +356,8 @@ public final class OperatorRequests {
                 throw new Refusal(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
             }
             Operator operator = state.scatter().scatter(region, group, false);
-            if (operator != null) {
-                start(state, List.of(operator));
+            if (operator != null && !state.scatter().start(operator)) {
+                throw new Refusal(RequestErrors.OPERATOR_EXISTS);
             }
         };
     }

@@ -1,16 +1,13 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.ScatterRequest;
 import org.pdtoolkit.schedule.scheduler.SplitRequest;
 
@@ -20,6 +17,7 @@ import org.pdtoolkit.schedule.scheduler.SplitRequest;
  * <p>Thread: any; never blocks.
  */
 public final class RegionRequests {
+    private static final Logger LOG = LogManager.getLogger(RegionRequests.class);
     private static final int TRIES = 50;
 
     private final LongRequests requests;
@@ -29,74 +27,54 @@ public final class RegionRequests {
     }
 
     /**
-     * What became of a request.
-     *
-     * @param percentage of the regions, or of the keys to split at
-     * @param regionIds new regions; none after scattering
-     */
-    public record Result(int percentage, List<Long> regionIds) {}
-
-    private record Scattering(ScatterRequest request, int regions) {
-        Result result() {
-            int failed = regions - request.processed();
-            return new Result(regions == 0 ? 100 : 100 - 100 * failed / regions, List.of());
-        }
-    }
-
-    /**
      * Scatters single regions.
      *
      * @param retries how often, after the first time
+     * @param skipStoreLimit whether the stores' remove-peer limits are ignored
      */
-    public CompletableFuture<Result> scatter(
-            Collection<Long> regionIds, String group, int retries) {
+    public CompletableFuture<ScatterRequest> scatter(
+            Collection<Long> regionIds, String group, int retries, boolean skipStoreLimit) {
         return requests.run(
-                        state -> scattering(state, regionIds, group, retries),
-                        scattering -> scattering.request().work())
-                .thenApply(Scattering::result);
+                        regionIds.size(),
+                        state ->
+                                new ScatterRequest(
+                                        state.cluster(),
+                                        state.scatter(),
+                                        regionIds,
+                                        group,
+                                        retries,
+                                        skipStoreLimit),
+                        ScatterRequest::work)
+                .thenApply(RegionRequests::logFailures);
     }
 
-    /** Scatters all regions that hold any key of a range. */
-    public CompletableFuture<Result> scatter(KeySpan span, String group, int retries) {
-        return requests.run(
-                        state -> {
-                            List<Long> ids = new ArrayList<>();
-                            for (Region region : state.cluster().regions().scan(span, 0)) {
-                                ids.add(region.id());
-                            }
-                            return scattering(state, ids, group, retries);
-                        },
-                        scattering -> scattering.request().work())
-                .thenApply(Scattering::result);
-    }
-
-    private static Scattering scattering(
-            Scheduling state, Collection<Long> regionIds, String group, int retries) {
-        Set<Long> ids = new LinkedHashSet<>(regionIds);
-        ScatterRequest request =
-                new ScatterRequest(
-                        state.cluster(),
-                        state.operators(),
-                        state.scatter(),
-                        ids,
-                        group,
-                        retries,
-                        false);
-        return new Scattering(request, ids.size());
+    /** Responses name the regions that failed at most, so the reason goes to the log. */
+    private static ScatterRequest logFailures(ScatterRequest done) {
+        Map<Long, String> failures = done.failures();
+        if (!failures.isEmpty()) {
+            LOG.warn(
+                    "scatter failed for {} of {} regions, the first because: {} (regions with data"
+                            + " count against the remove-peer store limit unless the request sets"
+                            + " skip_store_limit)",
+                    failures.size(),
+                    failures.size() + done.processed(),
+                    failures.values().iterator().next());
+        }
+        return done;
     }
 
     /** Splits regions at keys and waits for the new ones. */
-    public CompletableFuture<Result> split(Collection<Bytes> keys, int retries) {
+    public CompletableFuture<SplitRequest> split(Collection<Bytes> keys, int retries) {
         return requests.run(
-                        state ->
-                                new SplitRequest(
-                                        state.cluster(),
-                                        state.operators(),
-                                        keys,
-                                        retries,
-                                        state.patrol()::lookSoon),
-                        SplitRequest::work)
-                .thenApply(request -> new Result(request.percentage(), request.newRegions()));
+                keys.size(),
+                state ->
+                        new SplitRequest(
+                                state.cluster(),
+                                state.operators(),
+                                keys,
+                                retries,
+                                state.patrol()::lookSoon),
+                SplitRequest::work);
     }
 
     /** An operator that waits until there are ids for new peers: the first one has to. */
@@ -125,7 +103,7 @@ public final class RegionRequests {
 
     /** Starts an operator, or fails with the reason why there is none. */
     public CompletableFuture<Void> operator(OperatorRequests.Request request) {
-        return requests.run(state -> new Start(state, request), Start::done)
+        return requests.run(1, state -> new Start(state, request), Start::done)
                 .thenApply(start -> null);
     }
 }

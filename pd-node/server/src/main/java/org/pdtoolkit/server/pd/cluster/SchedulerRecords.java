@@ -1,27 +1,35 @@
 package org.pdtoolkit.server.pd.cluster;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
+import java.util.TreeSet;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.wire.RequestErrors;
 
 /** Lets the schedulers follow the stored list of them and what each of them keeps for itself. */
 public final class SchedulerRecords implements RecordReader {
-    private static final Logger LOG = LogManager.getLogger(SchedulerRecords.class);
-
     /** Prefix of what schedulers keep, JSON, by their names. */
     private static final String CONFIGS = "scheduler_config/";
 
+    /** Of one scheduler's record after a request. Every change rewrites the whole record. */
+    static final int RECORD_BYTES_MAX = 1 << 20;
+
     private final EvictionLog evictions = new EvictionLog();
-    private List<String> told = List.of();
+    private final SchedulerValidator validator = new SchedulerValidator();
 
     @Override
     public List<String> paths() {
@@ -29,33 +37,64 @@ public final class SchedulerRecords implements RecordReader {
     }
 
     @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(CONFIGS)) {
+            parse(path.substring(CONFIGS.length()), value);
+        }
+    }
+
+    /** A scheduler whose record is invalid runs as its arguments say until it is configured. */
+    @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
+        Failures failures = into.cluster().failures();
+        Map<String, Map<String, Object>> configs = new TreeMap<>();
+        Set<String> invalid = new TreeSet<>();
+        records.under(CONFIGS)
+                .forEach(
+                        (path, json) -> {
+                            String name = path.substring(CONFIGS.length());
+                            try {
+                                configs.put(name, parse(name, json));
+                            } catch (IllegalArgumentException | SchedulerRefused e) {
+                                invalid.add(name);
+                                failures.invalidRecord(
+                                        path,
+                                        e.getMessage()
+                                                + "; set the configuration of "
+                                                + name
+                                                + " again, or remove the scheduler");
+                            }
+                        });
         List<String> problems =
                 into.schedulers()
-                        .follow(SchedulerList.of(ConfigDocument.of(records)), configs(records));
-        if (!problems.equals(told)) {
-            problems.forEach(problem -> LOG.warn("a scheduler does not run: {}", problem));
-            told = problems;
+                        .follow(SchedulerList.of(ConfigDocument.of(records)), configs, invalid);
+        if (!problems.isEmpty() && !failures.isInvalid(Records.CONFIG)) {
+            failures.invalidRecord(
+                    Records.CONFIG,
+                    "schedule.schedulers-v2 lists schedulers that cannot run: "
+                            + problems
+                            + "; remove them or add them again");
         }
         evictions.update(into.schedulers());
     }
 
-    private static Map<String, Map<String, Object>> configs(Records records) {
-        Map<String, Map<String, Object>> configs = new TreeMap<>();
-        records.under(CONFIGS)
-                .forEach(
-                        (path, json) -> {
-                            Map<String, Object> config = new TreeMap<>();
-                            if (JsonTree.parse(json) instanceof Map<?, ?> fields) {
-                                fields.forEach((name, value) -> config.put((String) name, value));
-                            }
-                            configs.put(path.substring(CONFIGS.length()), config);
-                        });
-        return configs;
+    @SuppressWarnings("unchecked")
+    private Map<String, Object> parse(String name, Bytes record) {
+        Object json = JsonTree.parse(record);
+        if (name.equals(SchedulerType.BALANCE_RANGE.text()) && !(json instanceof Map<?, ?>)) {
+            // PD stores only the list of jobs.
+            json = Collections.singletonMap("jobs", json);
+        }
+        if (!(json instanceof Map<?, ?> config)) {
+            throw new IllegalArgumentException("expected a JSON object");
+        }
+        validator.check(name, (Map<String, Object>) config);
+        return (Map<String, Object>) config;
     }
 
     /** What has to be written for changed schedulers. */
     public static Change.Writes writes(Schedulers.Changes changes, Records records) {
+        changes.configs().forEach(SchedulerRecords::checkSize);
         ConfigDocument config = ConfigDocument.of(records);
         Object list = SchedulerList.toJson(changes.list());
         Change.Writes writes = new Change.Writes();
@@ -63,6 +102,16 @@ public final class SchedulerRecords implements RecordReader {
             writes.put(Records.CONFIG, config.with(list, SchedulerList.PATH).encode());
         }
         return writes(changes.configs(), writes);
+    }
+
+    private static void checkSize(String name, Map<String, Object> config) {
+        int bytes = JsonTree.encode(config).size();
+        if (bytes > RECORD_BYTES_MAX) {
+            throw new Refusal(
+                    RequestErrors.SCHEDULER_FIELD,
+                    "the configuration of %s would have %d bytes, expected at most %d"
+                            .formatted(name, bytes, RECORD_BYTES_MAX));
+        }
     }
 
     /** Adds what schedulers want to keep; what is empty is deleted. */

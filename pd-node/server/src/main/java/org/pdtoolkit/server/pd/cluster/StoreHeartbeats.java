@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
@@ -57,6 +59,9 @@ public final class StoreHeartbeats {
 
     /** When a store was last told to wake its regions. Thread: "regions". */
     private final Map<Long, Long> awakened = new HashMap<>();
+
+    /** Stores whose last heartbeat was slow, so that no heartbeat scans all. Thread: "regions". */
+    private final Set<Long> slowStores = new TreeSet<>(Long::compareUnsigned);
 
     /** Hears how long it took to answer a store. */
     public interface Listener {
@@ -181,19 +186,26 @@ public final class StoreHeartbeats {
      * may have to move, and a sleeping follower does not vote.
      */
     private List<Long> toldToAwaken(Scheduling state, Store store) {
-        List<Long> slow = new ArrayList<>();
-        for (Store other : state.cluster().stores().all()) {
-            if (slow(other) && other != store && !other.removed()) {
-                slow.add(other.id());
-            }
+        if (slow(store)) {
+            slowStores.add(store.id());
+            return List.of();
         }
+        slowStores.remove(store.id());
         long now = state.cluster().now();
         Long last = awakened.get(store.id());
-        if (slow.isEmpty() || slow(store) || (last != null && now - last <= AWAKEN_MILLIS)) {
+        if (last != null && now - last <= AWAKEN_MILLIS) {
+            return List.of();
+        }
+        slowStores.removeIf(
+                id -> {
+                    Store other = state.cluster().stores().get(id);
+                    return other == null || other.removed() || !slow(other);
+                });
+        if (slowStores.isEmpty()) {
             return List.of();
         }
         awakened.put(store.id(), now);
-        return slow;
+        return List.copyOf(slowStores);
     }
 
     private static boolean slow(Store store) {

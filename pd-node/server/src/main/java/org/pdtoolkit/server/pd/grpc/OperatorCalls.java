@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.Kind;
@@ -37,11 +36,11 @@ import org.pdtoolkit.wire.pdpb.SplitRegionsResponse;
  */
 public final class OperatorCalls implements PdCalls {
     private final PdScheduling cluster;
-    private final LongRequests longRequests;
+    private final RegionRequests requests;
 
     public OperatorCalls(PdScheduling cluster, LongRequests longRequests) {
         this.cluster = cluster;
-        this.longRequests = longRequests;
+        this.requests = new RegionRequests(longRequests);
     }
 
     @Override
@@ -86,8 +85,7 @@ public final class OperatorCalls implements PdCalls {
 
     private CompletionStage<ScatterRegionResponse> scatter(ScatterRegionRequest request) {
         if (request.getRegionsIdCount() == 0) {
-            return new RegionRequests(longRequests)
-                    .operator(state -> scatterOne(state, request))
+            return requests.operator(state -> scatterOne(state, request))
                     .thenApply(
                             done ->
                                     ScatterRegionResponse.newBuilder()
@@ -102,44 +100,29 @@ public final class OperatorCalls implements PdCalls {
                 .thenApply(
                         done ->
                                 ScatterRegionResponse.newBuilder()
-                                        .setFinishedPercentage(percentage(done))
+                                        .setFinishedPercentage(done.percentage())
                                         .addAllFailedRegionsId(done.failures().keySet())
                                         .build());
     }
 
     private CompletableFuture<ScatterRequest> scatter(
             Collection<Long> ids, String group, long retries, boolean freeRemovals) {
-        return longRequests.run(
-                state -> {
-                    requireAny(state, ids);
-                    return new ScatterRequest(
-                            state.cluster(),
-                            state.operators(),
-                            state.scatter(),
-                            ids,
-                            group,
-                            bounded(retries),
-                            freeRemovals);
-                },
-                ScatterRequest::work);
+        return cluster.ask(state -> requireAny(state, ids))
+                .thenCompose(known -> requests.scatter(ids, group, bounded(retries), freeRemovals));
     }
 
-    private static void requireAny(Scheduling state, Collection<Long> ids) {
+    private static boolean requireAny(Scheduling state, Collection<Long> ids) {
         if (ids.stream().noneMatch(id -> state.cluster().regions().get(id) != null)) {
             throw new Refusal(
                     ids.size() == 1
                             ? ClusterErrors.SCATTER_REGION_UNKNOWN
                             : ClusterErrors.SCATTER_NOTHING);
         }
+        return true;
     }
 
     private static int bounded(long retries) {
         return (int) Math.min(Integer.MAX_VALUE, Math.max(0, retries));
-    }
-
-    private static long percentage(ScatterRequest done) {
-        int failed = done.failures().size();
-        return failed == 0 ? 100 : 100 - 100L * failed / (done.processed() + failed);
     }
 
     /** The form of old clients, which may describe a region that PD has not heard of yet. */
@@ -168,7 +151,7 @@ public final class OperatorCalls implements PdCalls {
             }
             throw new Refusal(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
         }
-        if (operator != null && !state.operators().add(operator)) {
+        if (operator != null && !state.scatter().start(operator)) {
             throw new Refusal(ClusterErrors.OPERATOR_NOT_ADDED);
         }
     }
@@ -184,16 +167,7 @@ public final class OperatorCalls implements PdCalls {
     }
 
     private CompletableFuture<SplitRequest> split(List<ByteString> keys, long retries) {
-        List<Bytes> wanted = keys.stream().map(RegionMessages::bytes).toList();
-        return longRequests.run(
-                state ->
-                        new SplitRequest(
-                                state.cluster(),
-                                state.operators(),
-                                wanted,
-                                bounded(retries),
-                                state.patrol()::lookSoon),
-                SplitRequest::work);
+        return requests.split(keys.stream().map(RegionMessages::bytes).toList(), bounded(retries));
     }
 
     private CompletionStage<SplitAndScatterRegionsResponse> splitAndScatter(
@@ -213,7 +187,7 @@ public final class OperatorCalls implements PdCalls {
                                                                 .setSplitFinishedPercentage(
                                                                         split.percentage())
                                                                 .setScatterFinishedPercentage(
-                                                                        percentage(scattered))
+                                                                        scattered.percentage())
                                                                 .build()));
     }
 }

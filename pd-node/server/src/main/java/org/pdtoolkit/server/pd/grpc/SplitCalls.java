@@ -42,8 +42,11 @@ import org.pdtoolkit.wire.pdpb.SplitReason;
 public final class SplitCalls implements PdCalls {
     private static final StoreVersion BATCH_SPLIT = StoreVersion.parse("2.1.0-rc.1");
 
-    /** More new regions in one call are a mistake of the store. */
-    private static final int IDS_MAX = 1 << 20;
+    /** New regions in one call. BR and Lightning split at a few thousand keys at a time. */
+    private static final int SPLITS_MAX = 1 << 16;
+
+    /** Ids for the new regions and their peers together. */
+    private static final int IDS_MAX = 1 << 19;
 
     private final PdScheduling cluster;
     private final PdIds ids;
@@ -65,8 +68,8 @@ public final class SplitCalls implements PdCalls {
                         PDGrpc.getAskBatchSplitMethod(),
                         Access.BOOTSTRAPPED_FIRST,
                         this::askBatchSplit)
-                .unary(PDGrpc.getReportSplitMethod(), Access.BOOTSTRAPPED, this::reportSplit)
-                .unary(
+                .unaryLater(PDGrpc.getReportSplitMethod(), Access.BOOTSTRAPPED, this::reportSplit)
+                .unaryLater(
                         PDGrpc.getReportBatchSplitMethod(),
                         Access.BOOTSTRAPPED,
                         this::reportBatchSplit);
@@ -118,7 +121,7 @@ public final class SplitCalls implements PdCalls {
         return cluster.ask(state -> checkSplit(state, region, reason))
                 .thenCompose(
                         allowed -> {
-                            if (all > IDS_MAX) {
+                            if (Integer.toUnsignedLong(count) > SPLITS_MAX || all > IDS_MAX) {
                                 throw new Refusal(ErrorCatalogue.ID_EXHAUSTED);
                             }
                             return all == 0
@@ -140,6 +143,7 @@ public final class SplitCalls implements PdCalls {
     }
 
     private boolean checkSplit(Scheduling state, Region region, SplitReason reason) {
+        observe(state, List.of(region));
         Settings settings = state.cluster().settings();
         if (state.cluster().halted()) {
             throw new Refusal(ClusterErrors.SCHEDULING_HALTED);
@@ -202,17 +206,36 @@ public final class SplitCalls implements PdCalls {
                 });
     }
 
-    private ReportSplitResponse reportSplit(ReportSplitRequest request) {
+    private CompletionStage<ReportSplitResponse> reportSplit(ReportSplitRequest request) {
         if (!request.hasLeft() || !request.hasRight()) {
             throw new Refusal(ClusterErrors.SPLIT_REPORT_INVALID);
         }
-        checkNeighbours(List.of(request.getLeft(), request.getRight()));
-        return ReportSplitResponse.getDefaultInstance();
+        return reported(
+                List.of(request.getLeft(), request.getRight()),
+                ReportSplitResponse.getDefaultInstance());
     }
 
-    private ReportBatchSplitResponse reportBatchSplit(ReportBatchSplitRequest request) {
-        checkNeighbours(request.getRegionsList());
-        return ReportBatchSplitResponse.getDefaultInstance();
+    private CompletionStage<ReportBatchSplitResponse> reportBatchSplit(
+            ReportBatchSplitRequest request) {
+        return reported(request.getRegionsList(), ReportBatchSplitResponse.getDefaultInstance());
+    }
+
+    private <A> CompletionStage<A> reported(List<Region> parts, A response) {
+        checkNeighbours(parts);
+        return cluster.ask(
+                state -> {
+                    observe(state, parts);
+                    return response;
+                });
+    }
+
+    /** Keeps the allocator above the ids that a store already uses. */
+    private static void observe(Scheduling state, List<Region> regions) {
+        for (Region region : regions) {
+            if (!state.cluster().ids().observe(RegionMessages.region(region))) {
+                throw new Refusal(ErrorCatalogue.ID_EXHAUSTED);
+            }
+        }
     }
 
     private static void checkNeighbours(List<Region> regions) {

@@ -12,6 +12,8 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.scheduler.ScatterRequest;
+import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.OperatorRequests;
 import org.pdtoolkit.server.pd.cluster.RegionRequests;
@@ -112,36 +114,33 @@ public final class RegionWorkPages implements Pages {
     }
 
     private static int retries(Map<String, Object> body) {
-        return body.get("retry_limit") instanceof Number limit ? limit.intValue() : RETRIES;
+        return body.get("retry_limit") instanceof Number limit
+                ? (int) limit.doubleValue()
+                : RETRIES;
     }
 
     private static List<Long> ids(Map<String, Object> body, String name) {
-        List<Long> ids = new ArrayList<>();
-        if (body.get(name) instanceof List<?> list) {
-            for (Object id : list) {
-                if (!(id instanceof Number number)) {
-                    throw new Refusal(RequestErrors.REGIONS_ID, name);
-                }
-                ids.add(number.longValue());
-            }
-            return ids;
+        List<Long> ids = Ids.ofList(body.get(name));
+        if (ids == null) {
+            throw new Refusal(RequestErrors.REGIONS_ID, name);
         }
-        throw new Refusal(RequestErrors.REGIONS_ID, name);
+        return ids;
     }
 
-    private CompletableFuture<RegionRequests.Result> scatterAsked(Map<String, Object> body) {
+    private CompletableFuture<ScatterRequest> scatterAsked(Map<String, Object> body) {
         String group = body.get("group") instanceof String text ? text : "";
         if (body.get("start_key") instanceof String start
                 && body.get("end_key") instanceof String end) {
             KeySpan span = new KeySpan(key(start), key(end));
-            return cluster.regions().count(span) == 0
+            List<Long> ids = cluster.regions().scan(span, 0).stream().map(Region::id).toList();
+            return ids.isEmpty()
                     ? CompletableFuture.failedFuture(new Refusal(RequestErrors.REGIONS_EMPTY))
-                    : requests.scatter(span, group, retries(body));
+                    : scatter(ids, group, body);
         }
         return scatter(ids(body, "regions_id"), group, body);
     }
 
-    private CompletableFuture<RegionRequests.Result> scatter(
+    private CompletableFuture<ScatterRequest> scatter(
             List<Long> ids, String group, Map<String, Object> body) {
         if (ids.stream().allMatch(id -> cluster.regions().get(id) == null)) {
             return CompletableFuture.failedFuture(
@@ -150,7 +149,7 @@ public final class RegionWorkPages implements Pages {
                             ? new Refusal(RequestErrors.REGION_UNKNOWN, "%v")
                             : new Refusal(RequestErrors.REGIONS_EMPTY));
         }
-        return requests.scatter(ids, group, retries(body));
+        return requests.scatter(ids, group, retries(body), false);
     }
 
     private CompletionStage<HttpReply> scatter(HttpCall call, List<String> variables) {
@@ -158,7 +157,7 @@ public final class RegionWorkPages implements Pages {
                 .thenApply(
                         result -> {
                             Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("processed-percentage", (long) result.percentage());
+                            json.put("processed-percentage", result.percentage());
                             return Replies.tree(200, json);
                         });
     }
@@ -187,7 +186,7 @@ public final class RegionWorkPages implements Pages {
                         result -> {
                             Map<String, Object> json = new LinkedHashMap<>();
                             json.put("processed-percentage", (long) result.percentage());
-                            json.put("regions-id", result.regionIds());
+                            json.put("regions-id", result.newRegions());
                             return Replies.tree(200, json);
                         });
     }
@@ -201,8 +200,7 @@ public final class RegionWorkPages implements Pages {
                     .thenApply(started -> Replies.message(200, "The operator is created."));
         }
         // PD wants the list even beside a range, which then counts alone.
-        if (!(body.get("region_ids") instanceof List<?> list)
-                || !list.stream().allMatch(Number.class::isInstance)) {
+        if (Ids.ofList(body.get("region_ids")) == null) {
             throw new Refusal(RequestErrors.REGION_IDS);
         }
         String group = body.get("group") instanceof String text ? text : "";
@@ -223,7 +221,7 @@ public final class RegionWorkPages implements Pages {
                             Map<String, Object> json = new LinkedHashMap<>();
                             json.put(
                                     "processed-percentage",
-                                    result == null ? 0L : (long) result.percentage());
+                                    result == null ? 0L : result.percentage());
                             json.put("error", cause == null ? "" : ClusterRoutes.text(cause));
                             return Replies.tree(200, json);
                         });

@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.SchedulerRecords;
 import org.pdtoolkit.server.port.HttpCall;
@@ -42,6 +43,13 @@ public final class SchedulerPages implements Pages {
 
     private static final List<SchedulerType> DIAGNOSABLE =
             List.of(SchedulerType.BALANCE_LEADER, SchedulerType.BALANCE_REGION);
+
+    /** 100 years. A longer pause is cut to this, so that its end is a valid time. */
+    private static final long PAUSE_SECONDS_MAX = 100L * 365 * 86_400;
+
+    /** Only scatter-range can run more than once. Each scheduler costs time in every tick. */
+    static final int SCHEDULERS_MAX = 256;
+
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final PdCluster founded;
@@ -174,6 +182,7 @@ public final class SchedulerPages implements Pages {
                 arguments.add(store);
             }
             case SCATTER_RANGE -> {
+                checkRangeName(schedulers, option(body, "range_name"));
                 for (String name : List.of("start_key", "end_key", "range_name")) {
                     arguments.add(option(body, name));
                 }
@@ -186,9 +195,9 @@ public final class SchedulerPages implements Pages {
             case BALANCE_HOT_REGION -> refuseBeside(schedulers, SchedulerType.GRANT_HOT_REGION);
             case SHUFFLE_HOT_REGION ->
                     arguments.add(
-                            body.get("limit") instanceof Number limit
-                                    ? String.valueOf(limit.longValue())
-                                    : "1");
+                            body.get("limit") == null
+                                    ? "1"
+                                    : String.valueOf(Ids.of(body.get("limit"))));
             case BALANCE_RANGE -> {
                 if (schedulers.names().contains(type.text())) {
                     return written(schedulers.addJob(body, keys(body)));
@@ -206,6 +215,19 @@ public final class SchedulerPages implements Pages {
         return written(schedulers.add(type, arguments));
     }
 
+    private static void checkRangeName(Schedulers schedulers, String name) {
+        if (name.contains("/")) {
+            throw new Refusal(
+                    RequestErrors.SCHEDULER_FIELD,
+                    "range_name must not contain '/', because it becomes part of a URL path");
+        }
+        if (schedulers.names().size() >= SCHEDULERS_MAX) {
+            throw new Refusal(
+                    RequestErrors.SCHEDULER_FIELD,
+                    SCHEDULERS_MAX + " schedulers are running already; remove one first");
+        }
+    }
+
     private Change<String> written(Schedulers.Changes changes) {
         return SchedulerRecords.writes(changes, cluster.records()).answer(changes.answer());
     }
@@ -214,10 +236,11 @@ public final class SchedulerPages implements Pages {
         if (!body.containsKey("store_id")) {
             throw new Refusal(RequestErrors.SCHEDULER_FIELD, "missing store id");
         }
-        if (!(body.get("store_id") instanceof Number id)) {
+        Long id = Ids.of(body.get("store_id"));
+        if (id == null) {
             throw new Refusal(RequestErrors.SCHEDULER_FIELD, "please input a right store id");
         }
-        return Long.toUnsignedString(id.longValue());
+        return Long.toUnsignedString(id);
     }
 
     private static String text(Map<String, Object> body, String name, String missing) {
@@ -321,7 +344,7 @@ public final class SchedulerPages implements Pages {
             throw new Refusal(RequestErrors.PAUSE_MISSING);
         }
         if (delay instanceof Long seconds) {
-            return seconds;
+            return Math.min(seconds, PAUSE_SECONDS_MAX);
         }
         throw JsonBody.unfit(delay, "Go value of type int");
     }

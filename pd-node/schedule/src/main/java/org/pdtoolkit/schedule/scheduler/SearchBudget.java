@@ -1,0 +1,49 @@
+package org.pdtoolkit.schedule.scheduler;
+
+import java.util.List;
+import java.util.function.Function;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Bounds the work of a scheduler's round to a multiple of the number of stores.
+ *
+ * <p>Where the rules forbid every move, as between zones of different sizes, a full search compares
+ * each source with each target. A round that has used up its budget stops, and the next one
+ * continues with the next source.
+ */
+final class SearchBudget {
+    private static final int TARGETS_PER_STORE = 4;
+
+    /** Enough for a full search in a small cluster. */
+    private static final int TARGETS_MIN = 2_048;
+
+    private int nextSource;
+    private long left;
+
+    /** Returns the first operator that {@code move} finds for a source, or none. */
+    List<Operator> search(List<Store> sources, int targets, Function<Store, Operator> move) {
+        left = Math.max(TARGETS_MIN, (long) TARGETS_PER_STORE * targets);
+        for (int i = nextSource < sources.size() ? nextSource : 0; i < sources.size(); i++) {
+            if (exhausted()) {
+                nextSource = i;
+                return List.of();
+            }
+            Operator found = move.apply(sources.get(i));
+            if (found != null) {
+                return List.of(found);
+            }
+        }
+        nextSource = 0;
+        return List.of();
+    }
+
+    /** Counts one target that was examined. */
+    void spend() {
+        left--;
+    }
+
+    boolean exhausted() {
+        return left <= 0;
+    }
+}
