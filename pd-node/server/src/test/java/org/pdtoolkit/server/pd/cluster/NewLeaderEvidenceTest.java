@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.pdtoolkit.schedule.recovery.PeerReport;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import java.util.Optional;
@@ -241,6 +242,18 @@ class NewLeaderEvidenceTest {
         heartbeat(4, 4, false);
         assertTrue(recoverWithout(4).isCompletedExceptionally());
         assertFalse(stores.removed(4));
+    }
+
+    @Test
+    void unsafeRecoveryMakesNoPlanFromAnInvertedRegion() {
+        checkStores(3);
+        recoverWithout(4).join();
+        UnsafeRecovery recovery = cluster.scheduling.recovery();
+        Region inverted = region(5, 1).span(new KeySpan(Bytes.utf8("z"), Bytes.utf8("a"))).build();
+        long step = recovery.heard(1, 0, null).step();
+        recovery.heard(1, step, List.of(new PeerReport(1, inverted, 1, 1, 1, 1, false, false)));
+        String events = recovery.events().toString();
+        assertTrue(events.contains("store 1 reported invalid region 1005"), events);
     }
 
     @Test
