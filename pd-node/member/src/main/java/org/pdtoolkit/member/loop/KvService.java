@@ -435,7 +435,21 @@ public final class KvService implements EtcdKv {
         } catch (KvException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return propose(Envelope.Kind.KV, signed.encode()).thenApply(KvService::accepted);
+        Bytes payload = signed.encode();
+        StoreQuota limit = quota.get();
+        if (addsAuthRecord(command) && limit != null && limit.isFull(payload.size())) {
+            return CompletableFuture.failedFuture(new KvException(KvError.NO_SPACE));
+        }
+        return propose(Envelope.Kind.KV, payload).thenApply(KvService::accepted);
+    }
+
+    /** Checked here and not on apply, so that entries of older versions replay unchanged. */
+    private static boolean addsAuthRecord(Command command) {
+        return command instanceof Command.Auth auth
+                && switch (auth.change().kind()) {
+                    case USER_ADD, USER_GRANT_ROLE, ROLE_ADD, ROLE_GRANT -> true;
+                    default -> false;
+                };
     }
 
     /**

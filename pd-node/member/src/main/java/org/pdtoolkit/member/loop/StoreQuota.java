@@ -123,12 +123,7 @@ public final class StoreQuota {
      */
     void requireForPd(Op write) {
         long cost = OpCost.of(write);
-        if (cost == 0) {
-            return;
-        }
-        if (isAbove(100, cost)) {
-            raise();
-        } else if (machine.alarms().stream().noneMatch(set -> set.type() == Alarm.Type.NOSPACE)) {
+        if (cost == 0 || !isFull(cost)) {
             return;
         }
         WriteFootprint footprint = new WriteFootprint(write, machine);
@@ -139,6 +134,15 @@ public final class StoreQuota {
         if (footprint.createsKey() || !(cleanup || update)) {
             throw new KvException(KvError.NO_SPACE);
         }
+    }
+
+    /** Returns whether the cost does not fit here, or any member has the NOSPACE alarm. */
+    boolean isFull(long cost) {
+        if (isAbove(100, cost)) {
+            raise();
+            return true;
+        }
+        return machine.alarms().stream().anyMatch(set -> set.type() == Alarm.Type.NOSPACE);
     }
 
     /** Looks at what the applied entries have made of the store. To be called now and then. */

@@ -154,6 +154,11 @@ public final class LeaderPriorities {
     }
 
     private CompletableFuture<Void> write(Term term, Op op) {
+        try {
+            kv.requireSpace(List.of(op));
+        } catch (PlacementException full) {
+            return CompletableFuture.failedFuture(full);
+        }
         CompletableFuture<Void> answer = new CompletableFuture<>();
         List<Compare> guard = term.guard();
         kv.txn(

@@ -21,6 +21,7 @@ import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,10 @@ public final class RawCall implements AutoCloseable {
      * @param method its full name
      */
     public RawCall(ClientPort port, String method) throws Exception {
+        this(port.addresses().get(0), method);
+    }
+
+    public RawCall(InetSocketAddress address, String method) throws Exception {
         Channel connection =
                 new Bootstrap()
                         .group(loops)
@@ -60,7 +65,7 @@ public final class RawCall implements AutoCloseable {
                                                         new Http2MultiplexHandler(new Answers()));
                                     }
                                 })
-                        .connect(port.addresses().get(0))
+                        .connect(address)
                         .sync()
                         .channel();
         stream = new Http2StreamChannelBootstrap(connection).handler(new Answers()).open().get();

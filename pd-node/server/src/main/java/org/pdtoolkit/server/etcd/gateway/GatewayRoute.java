@@ -33,7 +33,7 @@ public record GatewayRoute(
     /** Every path of the gateway begins so. */
     public static final String PREFIX = "/v3/";
 
-    static final List<GatewayRoute> ROUTES =
+    public static final List<GatewayRoute> ROUTES =
             List.of(
                     new GatewayRoute("/v3/kv/range", KVGrpc.getRangeMethod()),
                     new GatewayRoute("/v3/kv/put", KVGrpc.getPutMethod()),

@@ -1,0 +1,246 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.server.GuardedNode.Response;
+import org.pdtoolkit.server.etcd.gateway.GatewayRoute;
+import org.pdtoolkit.server.pd.access.ApiRoute;
+import org.pdtoolkit.server.support.RawCall;
+import org.pdtoolkit.server.support.RawHttp;
+
+/**
+ * Holds every RPC and HTTP route of a real node against authentication, the quota and the size
+ * limit. {@code api-guards.txt} has the rows and explains its columns.
+ */
+@Timeout(300)
+class ApiGuardsTest {
+    private static final int HUGE_BYTES = 1 << 30;
+    private static final Pattern REGISTERED =
+            Pattern.compile(
+                    "grpc_server_started_total"
+                            + "\\{grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"");
+    private static final Pattern DENIED = Pattern.compile("user name is empty|permission denied");
+
+    @TempDir private Path directory;
+
+    private final List<Row> setup = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+    private final List<String> wrong = new ArrayList<>();
+
+    /**
+     * @param endpoint an RPC, or a method and a target whose placeholders hold example values
+     */
+    private record Row(String auth, String full, String endpoint, String request) {
+        String target() {
+            return endpoint.replaceAll("[{}]", "");
+        }
+
+        boolean isRpc() {
+            return !endpoint.contains(" ");
+        }
+    }
+
+    ApiGuardsTest() throws IOException {
+        try (InputStream in = getClass().getResourceAsStream("api-guards.txt")) {
+            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+                if (!line.isBlank() && !line.startsWith("#")) {
+                    String[] parts = line.split(" <- ", 2);
+                    String[] words = parts[0].split(" +", 3);
+                    Row row =
+                            new Row(words[0], words[1], words[2], parts.length > 1 ? parts[1] : "");
+                    (row.auth().equals("setup") ? setup : rows).add(row);
+                }
+            }
+        }
+    }
+
+    private GuardedNode start() {
+        GuardedNode node = new GuardedNode(directory);
+        for (Row row : setup) {
+            node.require(row.target(), row.request());
+        }
+        return node;
+    }
+
+    /** Returns a row and, for an RPC, the same row for each of its paths in the JSON gateway. */
+    private static List<Row> withGateway(Row row, GuardedNode node) throws IOException {
+        List<Row> all = new ArrayList<>(List.of(row));
+        for (GatewayRoute route : GatewayRoute.ROUTES) {
+            if (route.method().getFullMethodName().equals(row.endpoint())) {
+                String json =
+                        JsonFormat.printer().print(node.message(row.endpoint(), row.request()));
+                // The RPC has consumed the example, so a repeated change may fail for that reason.
+                String full = row.full().equals("once") ? "read" : row.full();
+                all.add(new Row(row.auth(), full, "POST " + route.path(), json));
+            }
+        }
+        return all;
+    }
+
+    private void expect(boolean holds, Row row, String expected, Object actual) {
+        if (!holds) {
+            wrong.add("%s: expected %s, got %.200s".formatted(row.endpoint(), expected, actual));
+        }
+    }
+
+    private void assertAllHold() {
+        assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
+    }
+
+    @Test
+    void everyEndpointHasARowAndRefusesAnOversizedRequest() throws Exception {
+        try (GuardedNode node = new GuardedNode(directory)) {
+            Set<String> served = new TreeSet<>();
+            REGISTERED
+                    .matcher(RawHttp.get(node.address(), "/metrics").body())
+                    .results()
+                    .forEach(rpc -> served.add(rpc.group(2) + "/" + rpc.group(1)));
+            // PdNodeTest holds these against the router.
+            ApiRoute.all()
+                    .forEach(
+                            route ->
+                                    served.add(
+                                            key(
+                                                    route.method().replace("*", "GET")
+                                                            + " "
+                                                            + route.path())));
+            Set<String> listed = new TreeSet<>();
+            rows.forEach(row -> listed.add(key(row.endpoint())));
+            assertEquals(
+                    List.of(),
+                    served.stream().filter(name -> !listed.contains(name)).toList(),
+                    "add a row to api-guards.txt");
+            assertEquals(
+                    List.of(),
+                    listed.stream().filter(name -> !served.contains(name)).toList(),
+                    "rows without an endpoint");
+            for (Row listedRow : rows) {
+                for (Row row : withGateway(listedRow, node)) {
+                    checkSizeLimit(row, node);
+                }
+            }
+        }
+        assertAllHold();
+    }
+
+    private static String key(String endpoint) {
+        return endpoint.replaceAll("\\{[^}]*}", "{}").replaceAll("\\?.*", "");
+    }
+
+    /** Only announces the size: the refusal must come before memory is spent. */
+    private void checkSizeLimit(Row row, GuardedNode node) throws Exception {
+        if (row.isRpc()) {
+            try (RawCall call = new RawCall(node.address(), row.endpoint())) {
+                call.send(Unpooled.buffer().writeByte(0).writeInt(HUGE_BYTES));
+                String status = call.end.get(30, TimeUnit.SECONDS);
+                expect(
+                        status.equals(Integer.toString(Status.Code.RESOURCE_EXHAUSTED.value())),
+                        row,
+                        "RESOURCE_EXHAUSTED",
+                        status);
+            }
+        } else {
+            String[] words = row.target().split(" ");
+            Map<String, String> length = Map.of("Content-Length", Integer.toString(HUGE_BYTES));
+            int status = RawHttp.request(node.address(), words[0], words[1], length, "").status();
+            expect(status == 413, row, "413", status);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFullStoreRefusesGrowthAndServesTheRest() throws Exception {
+        try (GuardedNode node = start()) {
+            node.require(
+                    "etcdserverpb.Maintenance/Alarm",
+                    "action: ACTIVATE alarm: NOSPACE memberID: 1");
+            for (Row listed : rows) {
+                for (Row row : withGateway(listed, node)) {
+                    long keys = countKeys(node);
+                    Response response = node.call(row.target(), row.request());
+                    boolean refused = response.text().contains(GuardedNode.NO_SPACE);
+                    boolean holds =
+                            switch (row.full()) {
+                                case "nospace" -> refused;
+                                case "works", "once" -> response.ok() && !refused;
+                                case "invalid" -> !response.ok() && !refused;
+                                case "read" -> !refused;
+                                default -> throw new IllegalArgumentException(row.toString());
+                            };
+                    expect(holds, row, row.full(), response.text());
+                    expect(countKeys(node) <= keys, row, "no new key", "one");
+                }
+            }
+        }
+        assertAllHold();
+    }
+
+    private static long countKeys(GuardedNode node) {
+        return Long.parseLong(
+                node.require(
+                                "etcdserverpb.KV/Range",
+                                "key: '\\0' range_end: '\\0' count_only: true")
+                        .field("count"));
+    }
+
+    @Test
+    @Tag("slow")
+    void authenticationCoversEveryEndpointThatExposesKeys() throws Exception {
+        try (GuardedNode node = start()) {
+            for (String user : List.of("root", "guest")) {
+                node.require("etcdserverpb.Auth/UserAdd", "name: '" + user + "' password: 'pw'");
+            }
+            node.require("etcdserverpb.Auth/UserGrantRole", "user: 'root' role: 'root'");
+            node.require("etcdserverpb.Auth/AuthEnable", "");
+            checkAccess(node, "", Set.of("login", "grant"), rows);
+            List<Row> guarded = rows.stream().filter(row -> !row.auth().equals("open")).toList();
+            checkAccess(node, login(node, "guest"), Set.of("grant"), guarded);
+            checkAccess(node, login(node, "root"), Set.of(), guarded);
+        }
+        assertAllHold();
+    }
+
+    private static String login(GuardedNode node, String user) {
+        return node.require("etcdserverpb.Auth/Authenticate", "name: '" + user + "' password: 'pw'")
+                .field("token");
+    }
+
+    private void checkAccess(GuardedNode node, String token, Set<String> denied, List<Row> checked)
+            throws IOException {
+        for (Row listed : checked) {
+            for (Row row : withGateway(listed, node)) {
+                Response response = node.call(row.target(), row.request(), token);
+                boolean expected = denied.contains(row.auth());
+                expect(
+                        DENIED.matcher(response.text()).find() == expected,
+                        row,
+                        (expected ? "denial" : "access") + " for a caller without " + denied,
+                        response.text());
+                expect(
+                        denied.isEmpty() || !response.text().contains("SECRET"),
+                        row,
+                        "no protected value",
+                        response.text());
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.server.GuardedNode.Response;
+
+/** A real node whose store is filled through PD's own APIs. */
+@Tag("slow")
+@Timeout(300)
+class QuotaTest {
+    private static final int QUOTA_BYTES = 2_000_000;
+    private static final String VALUE = "v".repeat(50_000);
+    private static final String KEYSPACES = "/pd/api/v2/keyspaces";
+
+    @TempDir private Path directory;
+
+    /** Returns how many requests succeeded before the store was full. */
+    private static int fill(GuardedNode node, String endpoint, IntFunction<String> request) {
+        int accepted = 0;
+        Response response = node.call(endpoint, request.apply(0));
+        while (response.ok() && accepted < 2 * QUOTA_BYTES / VALUE.length()) {
+            response = node.call(endpoint, request.apply(++accepted));
+        }
+        assertTrue(response.text().contains(GuardedNode.NO_SPACE), "not refused: " + endpoint);
+        return accepted;
+    }
+
+    private static String keyspace(int number) {
+        return "{\"name\":\"k%d\",\"config\":{\"a\":\"%s\"}}".formatted(number, VALUE);
+    }
+
+    @Test
+    void aFullStoreElectsALeaderAndRecoversAfterCompaction() {
+        try (GuardedNode node =
+                new GuardedNode(directory, "--quota-backend-bytes=" + QUOTA_BYTES)) {
+            node.require("pdpb.PD/SetGCBarrier", "barrier_id: 'b' barrier_ts: 9 ttl_seconds: 600");
+            assertEquals(37, fill(node, "POST " + KEYSPACES, QuotaTest::keyspace), 3);
+
+            // Updates add history, so their reserve of a quarter of the quota ends too.
+            String update = "PATCH " + KEYSPACES + "/k0/config";
+            assertEquals(10, fill(node, update, n -> "{\"config\":{\"n\":\"" + n + "\"}}"), 3);
+
+            node.restart();
+            node.require("pdpb.PD/AllocID", "");
+            assertFalse(node.call("POST " + KEYSPACES, keyspace(99)).ok());
+            node.require("pdpb.PD/DeleteGCBarrier", "barrier_id: 'b'");
+            compact(node);
+            for (int k = 0; k < 6; k++) {
+                node.require(
+                        "PATCH " + KEYSPACES + "/k" + k + "/config", "{\"config\":{\"a\":null}}");
+            }
+            compact(node);
+            GuardedNode.await(() -> node.call("POST " + KEYSPACES, keyspace(99)).ok());
+        }
+    }
+
+    private static void compact(GuardedNode node) {
+        String revision = node.require("etcdserverpb.KV/Range", "key: 'a'").field("revision");
+        node.require("etcdserverpb.KV/Compact", "physical: true revision: " + revision);
+        node.require("etcdserverpb.Maintenance/Defragment", "");
+    }
+}
