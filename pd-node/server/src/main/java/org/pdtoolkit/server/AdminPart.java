@@ -115,8 +115,12 @@ final class AdminPart implements Part {
                         founded, cluster, stores, changes, () -> unixMillis() * NANOS_PER_MILLI),
                 new LimitPages(founded, cluster, stores, changes),
                 new ProgressPages(founded, cluster),
-                new RulePages(founded, cluster, new RuleRequests(cluster, AdminPart::unixMillis)),
-                new LabelPages(founded, cluster, AdminPart::unixMillis),
+                new RulePages(
+                        founded,
+                        cluster,
+                        new RuleRequests(cluster, AdminPart::unixMillis),
+                        readers.executor()),
+                new LabelPages(founded, cluster, AdminPart::unixMillis, readers.executor()),
                 new AffinityPages(founded, cluster, new AffinityRequests(AdminPart::unixMillis)),
                 new TimedPages(
                         founded,

@@ -67,9 +67,15 @@ public final class ScriptedScheduling implements PdScheduling {
         return store(change);
     }
 
+    /** As in the ledger, only a path that ends in a slash is a prefix. */
+    private static boolean reads(RecordReader reader, String path) {
+        return reader.paths().stream()
+                .anyMatch(own -> own.endsWith("/") ? path.startsWith(own) : path.equals(own));
+    }
+
     private void validate(String path, Bytes value) {
         for (RecordReader reader : readers) {
-            if (reader.paths().stream().anyMatch(path::startsWith)) {
+            if (reads(reader, path)) {
                 reader.validate(path, value);
             }
         }
@@ -82,7 +88,7 @@ public final class ScriptedScheduling implements PdScheduling {
         for (RecordReader reader : readers) {
             Map<String, Boolean> its = new HashMap<>();
             for (String path : change.writes().keySet()) {
-                if (reader.paths().stream().anyMatch(own -> path.startsWith(own))) {
+                if (reads(reader, path)) {
                     its.put(path, true);
                 }
             }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.pd.settings;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -211,7 +212,10 @@ public final class FileSettings {
         }
     }
 
-    /** The API quotes booleans and joins lists with commas; TOML has types for both. */
+    /**
+     * The API quotes booleans and joins lists with commas; TOML has types for both. Templates quote
+     * numbers.
+     */
     private Object jsonForm(Row row, Object value) {
         if (CLAMPED.contains(row.path())
                 && value instanceof Number
@@ -222,6 +226,10 @@ public final class FileSettings {
         }
         return switch (ValueForm.of(row.type())) {
             case SWITCH -> value instanceof Boolean ? value.toString() : value;
+            case UINT64, INT64, INT, FLOAT64 ->
+                    value instanceof String text && text.matches("\\d{1,19}(\\.\\d{1,19})?")
+                            ? new BigDecimal(text)
+                            : value;
             case TIME -> value instanceof Number ? value.toString() : value;
             case WORDS ->
                     value instanceof List<?> words

@@ -58,6 +58,7 @@ class FileSettingsTest {
             textBlock =
                     """
                     replication.location-labels = ["a","b"] | replication.location-labels | "a,b"
+                    replication.max-replicas = "5"          | replication.max-replicas    | 5
                     replication.max-replicas = 0            | replication.max-replicas    | 3
                     schedule.enable-witness = true          | schedule.enable-witness     | "true"
                     schedule.max-store-down-time = "120m" \
