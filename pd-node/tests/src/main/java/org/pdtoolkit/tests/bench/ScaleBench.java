@@ -47,11 +47,8 @@ public final class ScaleBench {
                                 "PATCH",
                                 "v1/config/region-label/rules",
                                 "{\"sets\":" + array(from, until, Kind::nested) + "}");
-                case KEYSPACES -> {
-                    for (int i = from; i < until; i++) {
-                        client.call("POST", "v2/keyspaces", "{\"name\":\"k" + i + "\"}");
-                    }
-                }
+                case KEYSPACES ->
+                        client.postAll("v2/keyspaces", from, until, i -> "{\"name\":\"k" + i + "\"}");
                 case STORES -> {
                     for (int i = from; i < until; i++) {
                         client.putStore(10 + i);

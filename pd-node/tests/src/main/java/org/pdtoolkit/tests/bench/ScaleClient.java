@@ -7,7 +7,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,8 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  */
 public final class ScaleClient {
     public static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final int CONNECTIONS = 16;
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -113,6 +117,22 @@ public final class ScaleClient {
                     "%s %s: %d %s".formatted(method, path, response.statusCode(), response.body()));
         }
         return response.body();
+    }
+
+    /** Posts one body for each number, over several connections. */
+    void postAll(String path, int from, int until, IntFunction<String> body) {
+        AtomicInteger next = new AtomicInteger(from);
+        Runnable post =
+                () -> {
+                    for (int i = next.getAndIncrement(); i < until; i = next.getAndIncrement()) {
+                        call("POST", path, body.apply(i));
+                    }
+                };
+        CompletableFuture.allOf(
+                        IntStream.range(0, Math.min(CONNECTIONS, until - from))
+                                .mapToObj(i -> CompletableFuture.runAsync(post, task -> new Thread(task).start()))
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 
     /** Like {@link #call}, with any status. */
