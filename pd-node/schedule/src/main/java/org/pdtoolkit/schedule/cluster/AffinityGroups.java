@@ -208,11 +208,6 @@ public final class AffinityGroups {
         return decided.stream().map(id -> groups.get(id).group).toList();
     }
 
-    /** The same as {@link #unstored}. */
-    public List<AffinityGroup> takeDecided() {
-        return unstored();
-    }
-
     /** Looks after the stores every ten seconds. */
     public void tick() {
         long now = cluster.now();

@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
@@ -198,6 +200,18 @@ class RuleRecordsTest {
     void anIndexKeepsAllItsBits() {
         pd.call("POST", RULES, "[" + rule("a", KEYS, ",'index':4294967296") + "]");
         assertEquals("a", pd.cluster.rules().ofGroup("g").get(1).id());
+    }
+
+    @Test
+    void anAffinityPlacementIsOfferedUntilItIsWritten() {
+        pd.call("POST", AFFINITY, "{'affinity_groups':{" + affinityGroup("x", 1, 2) + "}}");
+        AffinityGroups groups = pd.cluster.affinity();
+        groups.offer("x", Fixture.region(1, "{1*,2,3}"));
+        assertEquals(1, groups.unstored().size());
+        assertEquals(1, groups.unstored().size(), "the first write may have failed");
+        new Upkeep(pd.store, new StoreDirectory(pd.store)).findings().join();
+        assertEquals(List.of(), groups.unstored());
+        assertTrue(pd.store.records().get("affinity_groups/x").toUtf8().contains("[1,2,3]"));
     }
 
     @Test
