@@ -30,7 +30,7 @@ public final class Replicas {
         List<Rule> rules =
                 cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
                         ? cluster.rules().of(region)
-                        : RuleSet.standard(cluster.settings()).of(region);
+                        : List.of(RuleSet.standardRule(cluster.settings()));
         if (!cluster.settings().on(Setting.ENABLE_WITNESS)) {
             return RegionFit.of(cluster.stores(), rules, region);
         }

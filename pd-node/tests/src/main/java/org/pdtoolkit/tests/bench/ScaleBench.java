@@ -7,10 +7,13 @@ import static org.pdtoolkit.tests.bench.ScaleClient.rule;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.pdtoolkit.tests.process.LocalCluster;
 
 /**
@@ -27,6 +30,9 @@ public final class ScaleBench {
 
     /** How many placement rules contain each key. */
     private static final int OVERLAP = 100;
+
+    /** A member begins its warm-up within five seconds of the bootstrap. */
+    private static final Duration WARM_UP_START = Duration.ofSeconds(7);
 
     private static final List<String> JVM_FLAGS =
             List.of("-Xmx2g", "-XX:CompileThresholdScaling=1");
@@ -48,7 +54,8 @@ public final class ScaleBench {
                                 "v1/config/region-label/rules",
                                 "{\"sets\":" + array(from, until, Kind::nested) + "}");
                 case KEYSPACES ->
-                        client.postAll("v2/keyspaces", from, until, i -> "{\"name\":\"k" + i + "\"}");
+                        client.postAll(
+                                "v2/keyspaces", from, until, i -> "{\"name\":\"k" + i + "\"}");
                 case STORES -> {
                     for (int i = from; i < until; i++) {
                         client.putStore(10 + i);
@@ -132,6 +139,7 @@ public final class ScaleBench {
                 new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
             ScaleClient client = new ScaleClient(cluster);
             client.call("POST", "v1/config", "{\"keyspace.wait-region-split\":false}");
+            awaitWarmUp(cluster);
             double emptyMib = liveMib(cluster);
             double start = cpuSeconds(cluster);
             for (int from = 0; from < count - sample; from += BATCH) {
@@ -150,6 +158,27 @@ public final class ScaleBench {
                     1_000 * (end - filled) / sample,
                     heapMib,
                     cpuSeconds(cluster));
+        }
+    }
+
+    /** Waits out the member's warm-up, whose CPU time and heap would hide those of few items. */
+    private static void awaitWarmUp(LocalCluster cluster) {
+        Path threads = Path.of("/proc", Long.toString(cluster.nodes().get(0).pid()), "task");
+        long startedBy = System.nanoTime() + WARM_UP_START.toNanos();
+        LocalCluster.await(
+                "end of the warm-up",
+                ScaleClient.PATIENCE,
+                () ->
+                        System.nanoTime() - startedBy > 0
+                                && Stream.of(threads.toFile().list())
+                                        .noneMatch(id -> isWarmUp(threads.resolve(id))));
+    }
+
+    private static boolean isWarmUp(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm")).strip().equals("warm-up");
+        } catch (IOException ended) {
+            return false;
         }
     }
 

@@ -28,9 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
-import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
 import org.pdtoolkit.server.pd.cluster.Upkeep;
@@ -206,7 +207,8 @@ class RuleRecordsTest {
     void anAffinityPlacementIsOfferedUntilItIsWritten() {
         pd.call("POST", AFFINITY, "{'affinity_groups':{" + affinityGroup("x", 1, 2) + "}}");
         AffinityGroups groups = pd.cluster.affinity();
-        groups.offer("x", Fixture.region(1, "{1*,2,3}"));
+        List<Peer> peers = List.of(Peer.voter(11, 1), Peer.voter(12, 2), Peer.voter(13, 3));
+        groups.offer("x", Region.builder(1).peers(peers).leader(peers.get(0)).build());
         assertEquals(1, groups.unstored().size());
         assertEquals(1, groups.unstored().size(), "the first write may have failed");
         new Upkeep(pd.store, new StoreDirectory(pd.store)).findings().join();
