@@ -39,9 +39,6 @@ import org.pdtoolkit.server.tls.TlsFiles;
  */
 public final class ClientPort implements AutoCloseable {
     private static final int BACKLOG = 4096;
-    private static final int PERMITTED_PING_SECONDS = 5;
-    private static final int PING_AFTER_IDLE_HOURS = 2;
-    private static final int PING_TIMEOUT_SECONDS = 20;
 
     /**
      * What one connection may be read at a time before the others of its network loop have their
@@ -163,17 +160,13 @@ public final class ClientPort implements AutoCloseable {
                         .directExecutor()
                         // The sniffer has its own deadline; this one would end HTTP connections.
                         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
-                        // Clients ping every 10 s, some without a call; the default calls it abuse.
-                        .permitKeepAliveTime(PERMITTED_PING_SECONDS, TimeUnit.SECONDS)
-                        .permitKeepAliveWithoutCalls(true)
-                        .keepAliveTime(PING_AFTER_IDLE_HOURS, TimeUnit.HOURS)
-                        .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .maxInboundMessageSize(limits.messageBytesMax())
                         .maxInboundMetadataSize(limits.headerBytesMax())
                         .maxConcurrentCallsPerConnection(limits.streamsMax())
                         // As in PD and etcd; gRPC widens it for a client that has more to send.
                         .initialFlowControlWindow(64 << 10)
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
+        content.keepalive().applyTo(builder);
         listen.subList(1, listen.size()).forEach(builder::addListenAddress);
         UnknownMethods unknown = new UnknownMethods();
         for (BindableService service : content.services()) {
