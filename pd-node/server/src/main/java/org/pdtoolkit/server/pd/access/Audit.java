@@ -141,6 +141,7 @@ public final class Audit {
             return CompletableFuture.completedFuture(subject[0])
                     .thenApply(this::subjectTarget)
                     .thenCompose(target -> router.read(call, target))
+                    .thenApply(this::rememberIfLarge)
                     .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .handleAsync((reply, failure) -> state(reply), executor);
         }
@@ -154,9 +155,16 @@ public final class Audit {
             return subjectTarget;
         }
 
+        /** Runs also after the wait has timed out, which it does for the largest subjects. */
+        private HttpReply rememberIfLarge(HttpReply reply) {
+            if (reply.body().length > PAGE_BYTES_MAX) {
+                tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_PAGE_REST_MILLIS);
+            }
+            return reply;
+        }
+
         private Object state(HttpReply reply) {
             if (reply != null && reply.body().length > PAGE_BYTES_MAX) {
-                tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_PAGE_REST_MILLIS);
                 note = "too large to compare";
                 return null;
             }
