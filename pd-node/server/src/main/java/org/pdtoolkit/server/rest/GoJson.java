@@ -114,8 +114,14 @@ public final class GoJson {
         }
     }
 
-    /** As Go writes numbers with a fraction: without a point when there is none. */
+    /**
+     * Formats a number as Go does: without a point when it has no fraction. JSON has no NaN and no
+     * infinity, so these become 0 and the largest finite number; one of them must not fail a list.
+     */
     static String number(double value) {
+        if (!Double.isFinite(value)) {
+            return number(Double.isNaN(value) ? 0 : Math.copySign(Double.MAX_VALUE, value));
+        }
         double size = Math.abs(value);
         if (size != 0 && (size < EXPONENT_BELOW || size >= EXPONENT_FROM)) {
             return String.valueOf(value).replace(".0E", "E").replace("E", size < 1 ? "e" : "e+");

@@ -107,7 +107,9 @@ public final class Replies {
             return ErrorRows.text(refused);
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
-        if (cause instanceof Error || fromJdk && cause instanceof RuntimeException) {
+        // Some handlers wrap a refusal in order to respond with 500, as PD does.
+        boolean deliberate = cause.getCause() instanceof Refusal;
+        if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
             FailureLog.record("http", cause);
         }
         return String.valueOf(cause.getMessage());
