@@ -1,7 +1,9 @@
 package org.pdtoolkit.storage.file;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.pdtoolkit.bytes.Bytes;
 
 /**
  * One write: the unit that a crash keeps whole or not at all. Shared by log segments and state
@@ -98,5 +100,15 @@ final class Frame {
 
     static int padded(int length) {
         return (length + 7) & -8;
+    }
+
+    /** Reads bytes of a body. The length is checked before it is allocated. */
+    static Bytes getBytes(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] copy = new byte[length];
+        in.get(copy);
+        return Bytes.wrap(copy);
     }
 }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.storage.file;
 
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.pdtoolkit.storage.support.Fuse;
@@ -91,7 +92,12 @@ final class FrameScanner {
                 refuseIfForced(offset + 8, offset);
                 return new Tail(offset, sequence, chain, true);
             }
-            visitor.frame(offset + Frame.HEADER, Frame.slice(whole, Frame.HEADER, frame.length()));
+            try {
+                visitor.frame(
+                        offset + Frame.HEADER, Frame.slice(whole, Frame.HEADER, frame.length()));
+            } catch (BufferUnderflowException | IllegalArgumentException e) {
+                throw Fuse.corrupt(file, offset, "a malformed frame body", "complete records");
+            }
             offset += total;
             sequence++;
             chain = frame.crc();

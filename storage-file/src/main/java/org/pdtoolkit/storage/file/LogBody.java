@@ -73,7 +73,8 @@ final class LogBody {
         long baseIndex = in.getLong();
         long baseTerm = in.getLong();
         long last = in.getLong();
-        return new State(startsOver, hard, baseIndex, baseTerm, last, getBytes(in, in.getInt()));
+        return new State(
+                startsOver, hard, baseIndex, baseTerm, last, Frame.getBytes(in, in.getInt()));
     }
 
     static void putHardState(ByteBuffer out, HardState state) {
@@ -112,7 +113,7 @@ final class LogBody {
         }
         int kind = in.getInt();
         long term = in.getLong();
-        return new LogRecord(term, index, kind, getBytes(in, length));
+        return new LogRecord(term, index, kind, Frame.getBytes(in, length));
     }
 
     private static int recordCrc(ByteBuffer in, int at, int length, long index, long salt) {
@@ -120,11 +121,5 @@ final class LogBody {
         crc.update(ByteBuffer.allocate(20).putLong(salt).putLong(index).putInt(length).flip());
         crc.update(Frame.slice(in, at + 8, RECORD_BYTES - 8 + length));
         return (int) crc.getValue();
-    }
-
-    private static Bytes getBytes(ByteBuffer in, int length) {
-        byte[] copy = new byte[length];
-        in.get(copy);
-        return Bytes.wrap(copy);
     }
 }

@@ -53,7 +53,7 @@ final class StateBody {
     static AppliedState getApplied(ByteBuffer in) {
         long index = in.getLong();
         long term = in.getLong();
-        return new AppliedState(index, term, getBytes(in, in.getInt()));
+        return new AppliedState(index, term, Frame.getBytes(in, in.getInt()));
     }
 
     static void putWrite(ByteBuffer out, Batch.Write write) {
@@ -71,16 +71,10 @@ final class StateBody {
         int id = in.getInt();
         int keyLength = in.getInt();
         int valueLength = in.getInt();
-        Bytes key = getBytes(in, keyLength);
-        Bytes value = valueLength == DELETE ? null : getBytes(in, valueLength);
+        Bytes key = Frame.getBytes(in, keyLength);
+        Bytes value = valueLength == DELETE ? null : Frame.getBytes(in, valueLength);
         Space space = id > 0 && id < SPACES.length ? SPACES[id] : null;
         return space == null ? null : new Batch.Write(space, key, value);
-    }
-
-    private static Bytes getBytes(ByteBuffer in, int length) {
-        byte[] copy = new byte[length];
-        in.get(copy);
-        return Bytes.wrap(copy);
     }
 
     private static Space[] spacesById() {
