@@ -48,7 +48,7 @@ class MessageCodecTest {
     }
 
     /** Any field may hold anything: the numbers are unsigned, so all 64 bits count. */
-    private static Message random(MessageType type, SplittableRandom random) {
+    static Message random(MessageType type, SplittableRandom random) {
         List<Entry> entries = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             EntryType kind = EntryType.values()[random.nextInt(EntryType.values().length)];
