@@ -53,7 +53,7 @@ class RequestLimitsTest {
         List<String> flags =
                 List.of(
                         "--proxy=readonly",
-                        "--proxy-endpoints=" + cluster.leaderUrl(),
+                        "--endpoints=" + cluster.leaderUrl(),
                         "--data-dir=" + directory.resolve("proxy"),
                         "--client-urls=" + proxyUrl);
         proxy =

@@ -33,7 +33,12 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 final class SmallCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(120);
     static final List<String> JVM_FLAGS =
-            List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:-OmitStackTraceInFastThrow");
+            List.of(
+                    "-Xmx256m",
+                    "-XX:+ExitOnOutOfMemoryError",
+                    "-XX:-OmitStackTraceInFastThrow",
+                    "-Xms256m",
+                    "-XX:CompileThresholdScaling=1");
 
     /** With these flags a member connects to its peers only, whatever stores register. */
     private static final List<String> FLAGS =

@@ -1,0 +1,271 @@
+package org.pdtoolkit.tests.robustness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.tests.robustness.SmallCluster.PATIENCE;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.NodeProcess;
+
+/**
+ * Sends well-formed requests with bad values to every route, RPC and setting of three members with
+ * heaps of 256 MiB. After each batch the leader changes and the former leader restarts.
+ *
+ * <p>No member may exit, log a stack trace, count an internal error or store a record that it
+ * cannot read, and timestamps may not stall for a second. {@code values.txt} states how addresses
+ * and requests that are meant to stop a cluster are handled. The counts of each target are written
+ * to {@code target/generated-requests.txt}.
+ *
+ * <p>The seed determines each request. Concurrent clients may interleave differently in each run.
+ */
+class GeneratedRequestsTest {
+    private static final int CLIENTS = 64;
+
+    /** Requests between two restorations of the {@link Fixture}. */
+    private static final int ROUND = 5_000;
+
+    /** Requests between two restorations of the regions, which bad heartbeats soon displace. */
+    private static final int REGION_ROUND = 500;
+
+    private static final int STALL_MILLIS_MAX = 1_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int WAITING_TIMEOUT_MILLIS = 300;
+    private static final int USUAL_WEIGHT = 8;
+    private static final String RESIGN = "/pd/api/v1/leader/resign";
+
+    /** Targets that wait for an event or for stores. The client gives up on them early. */
+    private static final Pattern WAITING =
+            Pattern.compile(
+                    "(?i)watch|observe|/lock$|campaign|SyncRegions"
+                            + "|SplitRegions|SplitAndScatter|regions/split|scatter(Region)?$");
+
+    /** Targets without input that cost much more than the others, or wipe the regions. */
+    private static final Pattern COSTLY =
+            Pattern.compile(
+                    "(?i)snapshot$|defragment|/hash|/metrics|openapi|swagger|health$|/audit$"
+                            + "|cache/regions");
+
+    /** Targets that change what the {@code regions} thread works on. */
+    private static final Pattern CENTRAL =
+            Pattern.compile("Heartbeat|PutStore|ReportBuckets|POST .*/operators|POST .*/rule$");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private final Results results = new Results();
+    private final List<Target> weighted = new ArrayList<>();
+    private final AtomicLong next = new AtomicLong();
+    private final List<TimestampWatch.Gap> gaps = new ArrayList<>();
+    private final List<TimestampWatch.Gap> leaderChangeGaps = new ArrayList<>();
+    private SmallCluster cluster;
+    private Fixture fixture;
+    private long seed;
+
+    @Test
+    @Tag("slow")
+    void noRequestStopsTheCluster() throws Exception {
+        run("noRequestStopsTheCluster", 25, 1, 3_000);
+    }
+
+    @Test
+    @Tag("long")
+    void norDoesAnyOfAMillion() throws Exception {
+        run(
+                "norDoesAnyOfAMillion",
+                System.currentTimeMillis(),
+                Integer.getInteger("batches", 10),
+                Integer.getInteger("batch", 100_000));
+    }
+
+    private void run(String test, long defaultSeed, int batches, int batchSize) throws Exception {
+        seed = Long.getLong("seed", defaultSeed);
+        String repeat =
+                ("repeat with: mvn verify -pl pd-node/tests -am -Dtest.excluded.groups="
+                                + " -Dsurefire.failIfNoSpecifiedTests=false"
+                                + " -Dtest=%s#%s -Dseed=%d (logs: %s)")
+                        .formatted(getClass().getSimpleName(), test, seed, directory);
+        System.out.println(repeat);
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SmallCluster started = new SmallCluster(3, directory)) {
+            cluster = started;
+            fixture = new Fixture(cluster, "http://127.0.0.1:" + listener.getLocalPort());
+            runBatches(batches, batchSize);
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError(repeat + "\n" + String.join("\n", results.findings()), e);
+        }
+        assertEquals(List.of(), results.findings(), repeat);
+        assertTrue(
+                results.acceptedShare() > 0.25,
+                "too few requests pass the first checks: " + results.summary());
+    }
+
+    private void runBatches(int batches, int batchSize) throws Exception {
+        fixture.restore(1);
+        chooseTargets();
+        try (TimestampWatch watch = new TimestampWatch(cluster.members())) {
+            for (int batch = 0; batch < batches; batch++) {
+                for (int sent = 0; sent < batchSize; sent += ROUND) {
+                    sendRound(
+                            fixture.restore(1 + 1_000L * batch), Math.min(ROUND, batchSize - sent));
+                    checkMembers();
+                    checkGaps(watch.takeGaps());
+                    System.out.println(results.summary());
+                    Files.writeString(Path.of("target", "generated-requests.txt"), results.table());
+                }
+                NodeProcess former = changeLeader(batch % 2 == 0);
+                leaderChangeGaps.addAll(watch.takeGaps());
+                restart(former);
+                checkGaps(watch.takeGaps());
+                checkMembers();
+                System.out.println("timestamp gaps under load: " + describe(gaps));
+                System.out.println(
+                        "timestamp gaps at leader changes: " + describe(leaderChangeGaps));
+            }
+        }
+    }
+
+    private void chooseTargets() {
+        List<Target> targets = new ArrayList<>(HttpGenerator.routes());
+        targets.removeIf(target -> target.name().endsWith(RESIGN));
+        targets.addAll(RpcGenerator.targets());
+        for (Target target : targets) {
+            String name = target.name();
+            boolean rare = WAITING.matcher(name).find() || COSTLY.matcher(name).find();
+            int weight = rare ? 1 : CENTRAL.matcher(name).find() ? 10 * USUAL_WEIGHT : USUAL_WEIGHT;
+            weighted.addAll(Collections.nCopies(weight, target));
+        }
+        fixture.settings()
+                .forEach(
+                        setting -> weighted.addAll(Collections.nCopies(USUAL_WEIGHT / 4, setting)));
+    }
+
+    private void sendRound(Values.World world, int requests) throws Exception {
+        long first = next.get();
+        String leader = cluster.leaderUrl();
+        String follower = cluster.followerUrl();
+        Callable<Void> client =
+                () -> {
+                    try (Sender sender = new Sender(cluster, leader)) {
+                        for (long number = next.getAndIncrement();
+                                number < first + requests;
+                                number = next.getAndIncrement()) {
+                            send(sender, number, world, number % 16 == 0 ? follower : leader);
+                        }
+                    }
+                    return null;
+                };
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+        try {
+            for (Future<Void> done : threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
+                done.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        next.set(first + requests);
+    }
+
+    private void send(Sender sender, long number, Values.World world, String url) {
+        if (number % REGION_ROUND == REGION_ROUND - 1) {
+            fixture.restoreRegions(world.firstStore());
+        }
+        SplittableRandom random =
+                new SplittableRandom(new SplittableRandom(seed).nextLong() + number).split();
+        Target target = weighted.get(random.nextInt(weighted.size()));
+        Values values = new Values(random, world, target.name());
+        Target.Request request = target.generator().apply(values);
+        int timeout =
+                WAITING.matcher(target.name()).find() ? WAITING_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
+        results.add(number, target, request, values.usedBad(), sender.send(request, url, timeout));
+    }
+
+    private void checkMembers() {
+        for (NodeProcess node : cluster.members().nodes()) {
+            SmallCluster.assertAlive(node);
+            for (String trace : SmallCluster.stackTraces(node)) {
+                results.found(
+                        "stack trace" + trace.substring(trace.indexOf("\n\tat ")).hashCode(),
+                        trace);
+            }
+            String body =
+                    SmallCluster.http(
+                                    cluster.members().clientUrl(node.name()),
+                                    "GET",
+                                    "/pd/api/v1/admin/failures",
+                                    "")
+                            .body();
+            if (!(JsonTree.parse(Bytes.utf8(body)) instanceof Map<?, ?> failures
+                    && failures.values().stream().allMatch(List.of()::equals))) {
+                results.found("failures of " + node.name(), Results.abbreviated(body, 2_000));
+            }
+        }
+    }
+
+    private void checkGaps(List<TimestampWatch.Gap> taken) {
+        gaps.addAll(taken);
+        taken.stream()
+                .filter(gap -> gap.stalledMillis() > STALL_MILLIS_MAX)
+                .forEach(
+                        gap ->
+                                results.found(
+                                        "timestamps stalled before request " + next.get(),
+                                        gap.toString()));
+    }
+
+    private static String describe(List<TimestampWatch.Gap> gaps) {
+        return "%d over 1 s; longest %d ms; longest without the time spent waiting for a CPU %d ms"
+                .formatted(
+                        gaps.stream().filter(gap -> gap.millis() > STALL_MILLIS_MAX).count(),
+                        gaps.stream().mapToLong(TimestampWatch.Gap::millis).max().orElse(0),
+                        gaps.stream().mapToLong(TimestampWatch.Gap::stalledMillis).max().orElse(0));
+    }
+
+    /** Makes the leader resign, or kills it, and returns it when another member leads. */
+    private NodeProcess changeLeader(boolean resign) {
+        LocalCluster members = cluster.members();
+        NodeProcess former = members.node(members.awaitLeader(PATIENCE));
+        if (resign) {
+            LocalCluster.await(
+                    "resignation",
+                    PATIENCE,
+                    () ->
+                            SmallCluster.http(members.clientUrl(former.name()), "POST", RESIGN, "")
+                                            .status()
+                                    == 200);
+        } else {
+            former.kill();
+        }
+        LocalCluster.await(
+                "new leader",
+                PATIENCE,
+                () -> members.leader().filter(name -> !name.equals(former.name())).isPresent());
+        return former;
+    }
+
+    private void restart(NodeProcess node) {
+        node.close();
+        node.start();
+        cluster.awaitAll();
+    }
+}
