@@ -125,13 +125,9 @@ public final class Cluster {
         return regionSizes;
     }
 
-    public void regionSizes(RegionSizes changed) {
-        regionSizes = changed;
-    }
-
     /** Applies the configuration that was read from the stores. */
     public void storeConfig(StoreConfig config) {
-        regionSizes(config.sizes());
+        regionSizes = config.sizes();
         regions.enableBuckets(config.buckets());
     }
 
