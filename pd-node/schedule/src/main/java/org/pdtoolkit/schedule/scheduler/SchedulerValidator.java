@@ -2,7 +2,6 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.operator.Operators;
@@ -12,7 +11,8 @@ public final class SchedulerValidator {
     private final SchedulerMaker maker;
 
     public SchedulerValidator() {
-        Cluster empty = new Cluster(() -> PeerIds.NONE, new SplittableRandom(0));
+        // No round runs here, so neither ids nor random numbers are drawn.
+        Cluster empty = new Cluster(() -> PeerIds.NONE, () -> 0);
         maker = new SchedulerMaker(empty, new Operators(empty));
     }
 

@@ -92,7 +92,7 @@ final class SimWorld {
             return null;
         }
         Region report = region.report(now);
-        Region.Builder full = report.toBuilder();
+        Region.Builder full = report.toBuilder().reported(true);
         for (Peer peer : report.peers()) {
             Long stopped = dead.get(peer.storeId());
             if (stopped != null && now - stopped > ELECTION_MILLIS) {
