@@ -230,38 +230,45 @@ class ContainmentProcessTest {
                 IntStream.range(0, PARTITIONS)
                         .mapToObj(ContainmentProcessTest::labelRule)
                         .collect(Collectors.joining(",", "{\"sets\":[", "]}"));
-        String victim = cluster.awaitLeader(PATIENCE);
-        String survivor = cluster.clientUrl(victim.equals("pd3") ? "pd1" : "pd3");
-        try (TsoClient client = new TsoClient(cluster.endpoints(), 1).start();
-                EtcdSession etcd = EtcdSession.anonymous(survivor)) {
-            String url = cluster.clientUrl(victim) + API + "config/region-label/rules";
-            CompletableFuture<HttpResponse<String>> patch =
-                    HTTP.sendAsync(
-                            request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
-            LocalCluster.await(
-                    "the first applied batch",
-                    PATIENCE,
-                    () -> count(etcd, "region_label/p") > 0 || patch.isDone());
-            assertTrue(count(etcd, "region_label/p") > 0, () -> patch.join().body());
-            cluster.node(victim).kill();
+        try (TsoClient client = new TsoClient(cluster.endpoints(), 1).start()) {
+            LocalCluster.await("a change under way", PATIENCE, () -> killLeaderDuring(body));
 
             String rules = ok("GET", API + "config/region-label/rules");
             assertEquals(PARTITIONS, rules.split("\"id\": \"p", -1).length - 1);
-            LocalCluster.await(
-                    "an empty journal", PATIENCE, () -> count(etcd, "record_writer/journal/") == 0);
-            assertEquals(PARTITIONS, count(etcd, "region_label/p"));
+            try (EtcdSession etcd = EtcdSession.anonymous(leaderUrl())) {
+                LocalCluster.await(
+                        "an empty journal", PATIENCE, () -> count(etcd, "record_writer/journal/") == 0);
+                assertEquals(PARTITIONS, count(etcd, "region_label/p"));
+            }
             TsoClient.awaitMore(List.of(client), 10, PATIENCE);
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
         } finally {
-            restart(victim);
+            cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
+            cluster.awaitAll(PATIENCE);
         }
     }
 
-    private static void restart(String name) {
-        if (!cluster.node(name).isAlive()) {
-            cluster.node(name).start();
+    /**
+     * Sends the rules and kills the leader when the first of them are stored.
+     *
+     * @return false if the request failed before that, as it may when a busy leader steps down
+     */
+    private static boolean killLeaderDuring(String body) {
+        String leader = cluster.awaitLeader(PATIENCE);
+        String url = cluster.clientUrl(leader) + API + "config/region-label/rules";
+        CompletableFuture<HttpResponse<String>> patch =
+                HTTP.sendAsync(request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
+        try (EtcdSession etcd = EtcdSession.anonymous(cluster.clientUrl(leader))) {
+            LocalCluster.await(
+                    "the first applied batch",
+                    PATIENCE,
+                    () -> patch.isDone() || count(etcd, "region_label/p") > 0);
+            if (count(etcd, "region_label/p") == 0) {
+                return false;
+            }
         }
-        cluster.awaitAll(PATIENCE);
+        cluster.node(leader).kill();
+        return true;
     }
 
     @Test
