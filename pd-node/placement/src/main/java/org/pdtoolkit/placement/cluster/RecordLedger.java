@@ -1,7 +1,6 @@
 package org.pdtoolkit.placement.cluster;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,11 +10,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -25,7 +26,6 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
  * Keeps the records of the cluster during one term: loads them, writes them one change after the
@@ -116,42 +116,25 @@ final class RecordLedger {
      */
     private void read(Consumer<String> loaded) {
         busy = true;
-        List<KeyRange> ranges = new ArrayList<>(readers.ranges(keys));
-        ranges.add(writer.ownKeys());
-        RecordScan.read(
-                kv,
-                ranges,
-                (pairs, error) -> {
-                    if (closed) {
-                        return;
-                    }
-                    if (error != null) {
-                        loaded.accept(error.getMessage());
-                        proceed(false);
-                        return;
-                    }
-                    RecordWriter.Journal journal = replace(pairs);
-                    loaded.accept(null);
-                    writer.recover(journal, failure -> proceed(failure == null));
-                });
+        RecordWriter.Journal journal;
+        try {
+            journal = reload();
+        } catch (CompletionException e) {
+            loaded.accept(KvException.unwrapped(e).getMessage());
+            proceed(false);
+            return;
+        }
+        loaded.accept(null);
+        writer.recover(journal, failure -> proceed(failure == null));
     }
 
-    private RecordWriter.Journal replace(List<KeyValue> pairs) {
-        Failures failures = scheduling.cluster().failures();
-        KeyRange writers = writer.ownKeys();
-        List<KeyValue> own = new ArrayList<>();
+    private RecordWriter.Journal reload() {
         Map<String, Bytes> found = new HashMap<>();
-        for (KeyValue pair : pairs) {
-            String path = keys.path(pair.key());
-            if (writers.contains(pair.key())) {
-                own.add(pair);
-            } else if (keys.of(path).equals(pair.key())) {
-                found.put(path, pair.value());
-            } else {
-                failures.invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
-            }
+        for (KeyRange range : readers.ranges(keys)) {
+            kv.local().forEach(range, pair -> add(pair, found));
         }
-        RecordWriter.Journal journal = writer.open(own, e -> failures.report("records", e));
+        RecordWriter.Journal journal =
+                writer.open(e -> scheduling.cluster().failures().report("records", e));
         Records now = Records.of(found);
         for (RecordWriter.Staged staged : journal.batches()) {
             now = now.with(staged.batch().writes());
@@ -163,6 +146,18 @@ final class RecordLedger {
         changed.removeIf(path -> Objects.equals(before.get(path), after.get(path)));
         follow(changed, after);
         return journal;
+    }
+
+    private void add(KeyValue pair, Map<String, Bytes> found) {
+        String path = keys.path(pair.key());
+        if (keys.of(path).equals(pair.key())) {
+            found.put(path, pair.value());
+        } else {
+            scheduling
+                    .cluster()
+                    .failures()
+                    .invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
+        }
     }
 
     private void follow(Set<String> changed, Records now) {
@@ -257,7 +252,7 @@ final class RecordLedger {
             busy = true;
             writer.fence(
                     fenced -> {
-                        if (fenced) {
+                        if (fenced && !closed) {
                             read(failure -> {});
                         } else {
                             proceed(false);

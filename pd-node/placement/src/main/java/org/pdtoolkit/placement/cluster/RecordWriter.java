@@ -57,30 +57,17 @@ final class RecordWriter {
         this.term = term;
     }
 
-    /** Returns the keys that {@link #open} needs. */
-    KeyRange ownKeys() {
-        return KeyRange.prefix(keys.recordWriter());
-    }
-
     /**
      * Reads the fence and the journal.
      *
-     * @param pairs everything in {@link #ownKeys}
      * @param damaged gets the failure if a batch cannot be decoded; the journal is then discarded
      */
-    Journal open(List<KeyValue> pairs, Consumer<RuntimeException> damaged) {
+    Journal open(Consumer<RuntimeException> damaged) {
+        KeyValue fence = kv.local().get(keys.recordFence());
+        fenceRevision = fence == null ? 0 : fence.modRevision();
         List<KeyValue> staged = new ArrayList<>();
-        boolean committed = false;
-        fenceRevision = 0;
-        for (KeyValue pair : pairs) {
-            if (pair.key().equals(keys.recordFence())) {
-                fenceRevision = pair.modRevision();
-            } else if (pair.key().equals(keys.journalCommit())) {
-                committed = true;
-            } else if (KeyRange.prefix(keys.journal()).contains(pair.key())) {
-                staged.add(pair);
-            }
-        }
+        kv.local().forEach(KeyRange.prefix(keys.journal()), staged::add);
+        boolean committed = staged.removeIf(pair -> pair.key().equals(keys.journalCommit()));
         if (!committed) {
             return new Journal(!staged.isEmpty(), List.of());
         }

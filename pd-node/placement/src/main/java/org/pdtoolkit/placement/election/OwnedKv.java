@@ -10,6 +10,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.placement.Owner;
@@ -47,6 +48,17 @@ public final class OwnedKv {
      */
     public void readHere(Bytes key, BiConsumer<OpResult.Range, KvException> then) {
         deliver(kv.range(Op.Range.of(key).asSerializable()), then);
+    }
+
+    /**
+     * Returns a reader of this member's copy of the store, with the caveat of {@link #readHere}.
+     */
+    public StoreSnapshot local() {
+        return new StoreSnapshot(
+                range ->
+                        kv.txn(Op.Txn.when(List.of(), List.of(range)))
+                                .thenApply(result -> (OpResult.Range) result.responses().get(0)),
+                0);
     }
 
     public void range(Op.Range range, BiConsumer<OpResult.Range, KvException> then) {

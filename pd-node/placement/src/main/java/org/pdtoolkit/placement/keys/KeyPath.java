@@ -141,11 +141,6 @@ public final class KeyPath {
         return of("raft/r/" + Records.padded(regionId));
     }
 
-    /** Prefix of the record fence and the record journal, which PD does not have. */
-    public Bytes recordWriter() {
-        return of("record_writer/");
-    }
-
     /** Empty; its mod revision changes after each write of records whose outcome is unknown. */
     public Bytes recordFence() {
         return of("record_writer/fence");

@@ -69,7 +69,7 @@ final class SimKv implements ReplicatedKv {
 
     @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
-        if (OpCheck.readOnly(txn) && OpCheck.serializable(txn) && !node.cut) {
+        if (OpCheck.readOnly(txn) && OpCheck.serializable(txn)) {
             try {
                 return CompletableFuture.completedFuture((OpResult.Txn) store.apply(txn));
             } catch (KvException refused) {

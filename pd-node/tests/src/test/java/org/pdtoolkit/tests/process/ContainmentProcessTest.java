@@ -237,7 +237,9 @@ class ContainmentProcessTest {
             assertEquals(PARTITIONS, rules.split("\"id\": \"p", -1).length - 1);
             try (EtcdSession etcd = EtcdSession.anonymous(leaderUrl())) {
                 LocalCluster.await(
-                        "an empty journal", PATIENCE, () -> count(etcd, "record_writer/journal/") == 0);
+                        "an empty journal",
+                        PATIENCE,
+                        () -> count(etcd, "record_writer/journal/") == 0);
                 assertEquals(PARTITIONS, count(etcd, "region_label/p"));
             }
             TsoClient.awaitMore(List.of(client), 10, PATIENCE);

@@ -10,13 +10,13 @@ import java.util.function.Function;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.gc.GcChange;
 import org.pdtoolkit.placement.gc.GcState;
 import org.pdtoolkit.server.work.SerialQueue;
-import org.pdtoolkit.server.work.StoreSnapshot;
 import org.pdtoolkit.server.work.UnreadableKeys;
 
 /**

@@ -8,7 +8,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
-import org.pdtoolkit.server.work.StoreSnapshot;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.server.work.UnreadableKeys;
 
 /** Loads resource groups and service limits, skipping the records that cannot be parsed. */

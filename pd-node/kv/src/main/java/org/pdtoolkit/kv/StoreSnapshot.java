@@ -1,16 +1,10 @@
-package org.pdtoolkit.server.work;
+package org.pdtoolkit.kv;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.KeyRange;
-import org.pdtoolkit.kv.KeyValue;
-import org.pdtoolkit.kv.KvError;
-import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.OpResult;
 
 /**
  * Reads the local store in pages, so that no range is too large for one response. Local reads need
