@@ -38,9 +38,10 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * to {@code target/generated-requests.txt}.
  *
  * <p>The seed determines each request. Concurrent clients may interleave differently in each run.
+ * {@code -Dbatches}, {@code -Dbatch} (requests in each) and {@code -Dclients} size the long run.
  */
 class GeneratedRequestsTest {
-    private static final int CLIENTS = 64;
+    private static final int CLIENTS = Integer.getInteger("clients", 12);
 
     /** Requests between two restorations of the {@link Fixture}. */
     private static final int ROUND = 5_000;
@@ -94,8 +95,8 @@ class GeneratedRequestsTest {
         run(
                 "norDoesAnyOfAMillion",
                 System.currentTimeMillis(),
-                Integer.getInteger("batches", 10),
-                Integer.getInteger("batch", 100_000));
+                Integer.getInteger("batches", 50),
+                Integer.getInteger("batch", 20_000));
     }
 
     private void run(String test, long defaultSeed, int batches, int batchSize) throws Exception {
