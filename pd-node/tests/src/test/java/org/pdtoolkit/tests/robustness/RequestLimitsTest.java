@@ -48,7 +48,8 @@ class RequestLimitsTest {
 
     @BeforeAll
     static void start() {
-        cluster = new SmallCluster(2, directory);
+        // On a busy machine a garbage collection must not cost the leader its term.
+cluster = new SmallCluster(2, directory, "--election-interval=5s", "--lease=15");
         proxyUrl = "http://127.0.0.1:" + Ports.free(1);
         List<String> flags =
                 List.of(

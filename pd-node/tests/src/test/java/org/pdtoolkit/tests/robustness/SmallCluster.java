@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class SmallCluster implements AutoCloseable {
                     "-Xmx256m",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:-OmitStackTraceInFastThrow",
-                    "-Xms256m",
+                    "-Xms256m", "-XX:-UseSerialGC", "-XX:+UseG1GC",
                     "-XX:CompileThresholdScaling=1");
 
     /** With these flags a member connects to its peers only, whatever stores register. */
@@ -50,10 +51,12 @@ final class SmallCluster implements AutoCloseable {
     private final LocalCluster members;
     private final RequestHeader header;
 
-    SmallCluster(int size, Path directory) {
+    SmallCluster(int size, Path directory, String... moreFlags) {
+List<String> flags = new ArrayList<>(FLAGS);
+flags.addAll(List.of(moreFlags));
         members =
                 new LocalCluster(
-                        Collections.nCopies(size, "file"), directory, FLAGS, name -> JVM_FLAGS);
+                        Collections.nCopies(size, "file"), directory, flags, name -> JVM_FLAGS);
         try {
             members.start();
             awaitAll();

@@ -22,6 +22,7 @@ import org.pdtoolkit.server.rest.BadBody;
 import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
+import org.pdtoolkit.server.work.BackgroundPool;
 
 /**
  * Records each request that may change something: who sent it, from where, its result, and the
@@ -45,7 +46,12 @@ public final class Audit {
     private static final int PAGE_BYTES_MAX = 256 << 10;
     private static final long LARGE_PAGE_REST_MILLIS = 600_000;
 
-    private final AuditLog log;
+    private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
+
+/** The client port's budget for large requests bounds the queue. */
+private static final BackgroundPool LARGE_BODIES = new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
+
+private final AuditLog log;
     private final String member;
     private final LongSupplier wallMillis;
     private final Executor executor;
@@ -106,14 +112,19 @@ public final class Audit {
             CompletionStage<HttpReply> answer =
                     begun.thenCompose(stored -> readSubject())
                             .thenAccept(state -> before = state)
-                            .thenCompose(read -> page.get());
+                            .thenComposeAsync(read -> page.get(), pageExecutor());
             return answer.exceptionally(Replies::failed)
                     .thenCompose(this::finish)
                     .handle((stored, failure) -> answer)
                     .thenCompose(same -> same);
         }
 
-        private CompletionStage<Void> finish(HttpReply reply) {
+        /** Reading the subject ends on a shared thread, which must not parse a large body. */
+private Executor pageExecutor() {
+return call.body().length > INLINE_BODY_BYTES_MAX ? LARGE_BODIES.executor() : Runnable::run;
+}
+
+private CompletionStage<Void> finish(HttpReply reply) {
             String result =
                     reply.body().length > PAGE_BYTES_MAX
                             ? beginning(reply.body())
