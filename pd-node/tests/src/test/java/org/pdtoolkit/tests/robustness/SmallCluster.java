@@ -38,7 +38,9 @@ final class SmallCluster implements AutoCloseable {
                     "-Xmx256m",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:-OmitStackTraceInFastThrow",
-                    "-Xms256m", "-XX:-UseSerialGC", "-XX:+UseG1GC",
+                    "-Xms256m",
+                    "-XX:-UseSerialGC",
+                    "-XX:+UseG1GC",
                     "-XX:CompileThresholdScaling=1");
 
     /** With these flags a member connects to its peers only, whatever stores register. */
@@ -52,8 +54,8 @@ final class SmallCluster implements AutoCloseable {
     private final RequestHeader header;
 
     SmallCluster(int size, Path directory, String... moreFlags) {
-List<String> flags = new ArrayList<>(FLAGS);
-flags.addAll(List.of(moreFlags));
+        List<String> flags = new ArrayList<>(FLAGS);
+        flags.addAll(List.of(moreFlags));
         members =
                 new LocalCluster(
                         Collections.nCopies(size, "file"), directory, flags, name -> JVM_FLAGS);

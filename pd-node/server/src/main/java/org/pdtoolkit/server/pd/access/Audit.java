@@ -48,10 +48,11 @@ public final class Audit {
 
     private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
 
-/** The client port's budget for large requests bounds the queue. */
-private static final BackgroundPool LARGE_BODIES = new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
+    /** The client port's budget for large requests bounds the queue. */
+    private static final BackgroundPool LARGE_BODIES =
+            new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
 
-private final AuditLog log;
+    private final AuditLog log;
     private final String member;
     private final LongSupplier wallMillis;
     private final Executor executor;
@@ -120,11 +121,13 @@ private final AuditLog log;
         }
 
         /** Reading the subject ends on a shared thread, which must not parse a large body. */
-private Executor pageExecutor() {
-return call.body().length > INLINE_BODY_BYTES_MAX ? LARGE_BODIES.executor() : Runnable::run;
-}
+        private Executor pageExecutor() {
+            return call.body().length > INLINE_BODY_BYTES_MAX
+                    ? LARGE_BODIES.executor()
+                    : Runnable::run;
+        }
 
-private CompletionStage<Void> finish(HttpReply reply) {
+        private CompletionStage<Void> finish(HttpReply reply) {
             String result =
                     reply.body().length > PAGE_BYTES_MAX
                             ? beginning(reply.body())
