@@ -83,10 +83,14 @@ class GeneratedRequestsTest {
     private Fixture fixture;
     private long seed;
 
+    /**
+     * Shares the machine with other tests, so elections are slow. A stall of the consensus thread
+     * alone shows only if it outlasts them; the long run has the default timings.
+     */
     @Test
     @Tag("slow")
     void noRequestStopsTheCluster() throws Exception {
-        run("noRequestStopsTheCluster", 25, 1, 3_000);
+        run("noRequestStopsTheCluster", 25, 1, 3_000, SmallCluster.SLOW_ELECTIONS);
     }
 
     @Test
@@ -99,7 +103,8 @@ class GeneratedRequestsTest {
                 Integer.getInteger("batch", 20_000));
     }
 
-    private void run(String test, long defaultSeed, int batches, int batchSize) throws Exception {
+    private void run(String test, long defaultSeed, int batches, int batchSize, String... flags)
+            throws Exception {
         seed = Long.getLong("seed", defaultSeed);
         String repeat =
                 ("repeat with: mvn verify -pl pd-node/tests -am -Dtest.excluded.groups="
@@ -108,7 +113,7 @@ class GeneratedRequestsTest {
                         .formatted(getClass().getSimpleName(), test, seed, directory);
         System.out.println(repeat);
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                SmallCluster started = new SmallCluster(3, directory)) {
+                SmallCluster started = new SmallCluster(3, directory, flags)) {
             cluster = started;
             fixture = new Fixture(cluster, "http://127.0.0.1:" + listener.getLocalPort());
             runBatches(batches, batchSize);

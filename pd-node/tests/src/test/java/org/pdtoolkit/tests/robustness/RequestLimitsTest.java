@@ -48,8 +48,7 @@ class RequestLimitsTest {
 
     @BeforeAll
     static void start() {
-        // On a busy machine a garbage collection must not cost the leader its term.
-        cluster = new SmallCluster(2, directory, "--election-interval=5s", "--lease=15");
+        cluster = new SmallCluster(2, directory, SmallCluster.SLOW_ELECTIONS);
         proxyUrl = "http://127.0.0.1:" + Ports.free(1);
         List<String> flags =
                 List.of(

@@ -50,6 +50,9 @@ final class SmallCluster implements AutoCloseable {
     private static final Pattern STACK_TRACE =
             Pattern.compile("(?m)^(?!\tat |\t?Caused by).*(\n\tat .*){1,10}");
 
+    /** Keeps the leader in office when a busy machine pauses a member for a few seconds. */
+    static final String[] SLOW_ELECTIONS = {"--election-interval=5s", "--lease=15"};
+
     private final LocalCluster members;
     private final RequestHeader header;
 
