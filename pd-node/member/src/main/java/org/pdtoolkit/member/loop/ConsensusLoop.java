@@ -409,7 +409,8 @@ public final class ConsensusLoop implements Worker {
             done.complete(null);
         } else {
             raft.transferLeader(target);
-            if (raft.transferee() != target) {
+            // 0 is also the transferee while there is no transfer.
+            if (target == 0 || raft.transferee() != target) {
                 done.completeExceptionally(new KvException(KvError.BAD_TRANSFEREE));
                 return;
             }
