@@ -302,7 +302,8 @@ final class ClusterPart implements Part {
         whileRunning(UPKEEP_MILLIS, upkeep::findings);
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
         if (node.config().syncStoreConfig()) {
-            whileRunning(UPKEEP_MILLIS, storeConfig::tick);
+            // An unreachable store is no internal error, and the sync logs its own failures.
+            whileRunning(UPKEEP_MILLIS, () -> storeConfig.tick().exceptionally(logged -> null));
         }
         every(WARM_UP_MILLIS, this::warmUp);
     }
