@@ -182,6 +182,7 @@ class NodeRuntimeTest {
                     KvError.NOT_LEADER,
                     error(next.consensus().transferLeader(old.consensus().memberId())));
             get(old.consensus().transferLeader(old.consensus().memberId()));
+            assertEquals(KvError.BAD_TRANSFEREE, error(old.consensus().transferLeader(0)));
             assertTrue(old.consensus().leading());
 
             get(old.consensus().transferLeader(next.consensus().memberId()));
