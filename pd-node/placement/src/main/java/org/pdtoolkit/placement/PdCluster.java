@@ -1,8 +1,8 @@
 package org.pdtoolkit.placement;
 
-import org.pdtoolkit.schedule.cluster.PeerIds;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
  * The cluster of stores: its id, and whether its first store has founded it.

@@ -1,9 +1,5 @@
 package org.pdtoolkit.server;
 
-import org.pdtoolkit.server.rest.Replies;
-import org.pdtoolkit.server.port.HttpHandler;
-import org.pdtoolkit.server.port.Keepalive;
-import org.pdtoolkit.server.config.EtcdKeys;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -14,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.server.config.EtcdKeys;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.etcd.gateway.JsonGateway;
 import org.pdtoolkit.server.etcd.gateway.LocalServices;
@@ -22,12 +19,15 @@ import org.pdtoolkit.server.pd.grpc.PdServices;
 import org.pdtoolkit.server.pd.http.PdApi;
 import org.pdtoolkit.server.port.ByteCount;
 import org.pdtoolkit.server.port.ClientPort;
+import org.pdtoolkit.server.port.HttpHandler;
+import org.pdtoolkit.server.port.Keepalive;
 import org.pdtoolkit.server.port.PortContent;
 import org.pdtoolkit.server.port.PortException;
 import org.pdtoolkit.server.port.PortLimits;
 import org.pdtoolkit.server.port.Traffic;
 import org.pdtoolkit.server.rest.AccessRules;
 import org.pdtoolkit.server.rest.HttpApi;
+import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.tls.TlsFiles;
 
 /** The client port with everything that the parts offer behind it, and one for HTTP if wanted. */

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server;
 
-import org.pdtoolkit.server.pd.settings.SettingsSeed;
-import org.pdtoolkit.server.pd.settings.FileSettings;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -40,6 +38,8 @@ import org.pdtoolkit.server.pd.http.AllocatorPages;
 import org.pdtoolkit.server.pd.http.ElectionPages;
 import org.pdtoolkit.server.pd.http.MemberClient;
 import org.pdtoolkit.server.pd.http.MemberPages;
+import org.pdtoolkit.server.pd.settings.FileSettings;
+import org.pdtoolkit.server.pd.settings.SettingsSeed;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.pdpb.Member;

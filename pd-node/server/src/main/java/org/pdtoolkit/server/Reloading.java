@@ -1,6 +1,5 @@
 package org.pdtoolkit.server;
 
-import org.pdtoolkit.server.pd.settings.FileSettings;
 import java.util.List;
 import java.util.Map;
 import org.apache.logging.log4j.LogManager;
@@ -8,6 +7,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.observe.Logging;
+import org.pdtoolkit.server.pd.settings.FileSettings;
 
 /** Reads the configuration again and takes over what can change while the node runs. */
 final class Reloading implements Runnable {

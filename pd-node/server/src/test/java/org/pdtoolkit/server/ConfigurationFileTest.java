@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.pd.settings.FileSettings;
 import org.pdtoolkit.server.support.RawHttp;
@@ -31,7 +32,6 @@ import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.PutClusterConfigRequest;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
-import org.pdtoolkit.member.peer.Loopback;
 
 /** What a configuration file does to a whole node, at the first start and at a later one. */
 @Timeout(120)

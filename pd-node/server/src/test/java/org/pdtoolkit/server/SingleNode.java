@@ -1,25 +1,26 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import java.net.URI;
-import io.grpc.StatusRuntimeException;
-import java.nio.file.Path;
-import io.grpc.netty.NettyChannelBuilder;
-import java.util.Map;
-import io.grpc.ManagedChannel;
-import org.pdtoolkit.member.peer.Loopback;
-import java.util.concurrent.locks.LockSupport;
-import org.pdtoolkit.server.config.LoadResult;
-import java.util.List;
-import org.pdtoolkit.server.rest.JsonTree;
-import java.io.InputStream;
-import java.io.IOException;
-import java.util.function.Function;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.bytes.Bytes;
-import java.util.ArrayList;
+
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.net.URL;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.member.peer.Loopback;
+import org.pdtoolkit.server.config.ConfigLoader;
+import org.pdtoolkit.server.config.LoadResult;
+import org.pdtoolkit.server.rest.JsonTree;
 
 /** A whole node in this process, on an existing data directory of a one-member cluster. */
 public final class SingleNode implements AutoCloseable {

@@ -1,10 +1,9 @@
 package org.pdtoolkit.member.start;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import org.pdtoolkit.storage.support.DurableFiles;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
+import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
  * Makes a surviving member the only one of its cluster: the removal of all others is appended to

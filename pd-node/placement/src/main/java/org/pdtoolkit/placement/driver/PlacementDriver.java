@@ -1,11 +1,5 @@
 package org.pdtoolkit.placement.driver;
 
-import org.pdtoolkit.schedule.cluster.PeerIds;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
-import org.pdtoolkit.placement.PdLeadership.MemberDetails;
-import org.pdtoolkit.placement.PdRestore.Lift;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.id.IdPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +19,14 @@ import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.Owner;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.PdDatacentres.Passed;
 import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.PdLeadership.MemberDetails;
 import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.placement.PdRestore.Lift;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
@@ -39,7 +37,9 @@ import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.DutyElsewhere;
 import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Successors;
+import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
  * The placement layer of one member.

@@ -1,6 +1,5 @@
 package org.pdtoolkit.placement.driver;
 
-import org.pdtoolkit.placement.id.IdPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,6 +22,7 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Promotion;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.id.IdAllocator;
+import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.ClusterTime;
 import org.pdtoolkit.placement.tso.Suffix;

@@ -1,7 +1,7 @@
 package org.pdtoolkit.placement.id;
 
-import org.pdtoolkit.schedule.cluster.PeerIds;
 import java.util.OptionalLong;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
  * The ids that this member may allocate: those above every id it has allocated or seen in use, up

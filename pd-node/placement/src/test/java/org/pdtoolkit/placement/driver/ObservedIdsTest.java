@@ -1,18 +1,19 @@
 package org.pdtoolkit.placement.driver;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.pdtoolkit.placement.sim.World;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import org.pdtoolkit.placement.sim.SimNode;
-import org.pdtoolkit.placement.sim.SimCluster;
-import org.pdtoolkit.placement.PlacementEvent;
-import org.pdtoolkit.schedule.cluster.PeerIds;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.placement.PlacementEvent;
+import org.pdtoolkit.placement.sim.SimCluster;
+import org.pdtoolkit.placement.sim.SimNode;
+import org.pdtoolkit.placement.sim.World;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /** Ids that are in use although the allocator has no record of them, as after a restore. */
 class ObservedIdsTest {

@@ -1,7 +1,7 @@
 package org.pdtoolkit.schedule.cluster;
 
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
 
 /** The pool of all store, region and peer ids, as used by code that cannot wait. */
 @FunctionalInterface

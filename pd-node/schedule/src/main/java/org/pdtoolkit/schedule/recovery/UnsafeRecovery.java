@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.recovery;
 
-import org.pdtoolkit.schedule.region.RegionValidator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.recovery.RecoveryRefused.Problem;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.schedule.store.Store;
 
 /**

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.config;
 
-import org.pdtoolkit.storage.StorageException;
-import org.pdtoolkit.storage.support.StorageFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.server.config.CommandLineReader.Flags;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
  * The one way to a {@link NodeConfig}: flags, then environment, then file, then defaults, each key

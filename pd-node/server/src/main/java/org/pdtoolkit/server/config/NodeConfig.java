@@ -1,10 +1,10 @@
 package org.pdtoolkit.server.config;
 
-import java.util.Collections;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package org.pdtoolkit.server.config;
 
-import org.pdtoolkit.server.tls.CommonName;
-import java.util.ArrayList;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.server.tls.CipherSuites;
+import org.pdtoolkit.server.tls.CommonName;
 import org.pdtoolkit.server.tls.TlsFiles;
 import org.pdtoolkit.server.tls.TlsRules;
 

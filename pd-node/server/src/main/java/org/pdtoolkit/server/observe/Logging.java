@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.observe;
 
-import org.pdtoolkit.server.work.Redaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.server.work.Redaction;
 
 /**
  * Sets Log4j up from the node's configuration, without looking for files of its own.

@@ -1,12 +1,12 @@
 package org.pdtoolkit.server.offline;
 
-import org.pdtoolkit.member.start.ForcedCluster;
-import java.nio.file.Files;
-import org.pdtoolkit.storage.support.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.storage.support.DurableFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

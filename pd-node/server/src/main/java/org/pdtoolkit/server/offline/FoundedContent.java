@@ -1,11 +1,11 @@
 package org.pdtoolkit.server.offline;
 
-import org.pdtoolkit.kv.KeyValue;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.FoundedGroup;

@@ -1,11 +1,11 @@
 package org.pdtoolkit.server.offline;
 
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.kv.mvcc.StoredHistory;
-import java.util.regex.Pattern;
-import org.pdtoolkit.storage.OrderedStore.Pair;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.storage.OrderedStore.Pair;
 
 /**
  * Raises the stored id and timestamp limits of a snapshot, because the old cluster went on

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.offline;
 
-import org.pdtoolkit.placement.PdRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.FoundedGroup;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.server.config.ConfigLoader;
 import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.config.NodeConfig;

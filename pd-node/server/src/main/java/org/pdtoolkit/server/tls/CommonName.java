@@ -1,8 +1,8 @@
 package org.pdtoolkit.server.tls;
 
-import java.util.Optional;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;

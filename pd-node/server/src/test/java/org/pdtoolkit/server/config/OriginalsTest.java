@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.config;
 
-import org.pdtoolkit.server.pd.settings.FileSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.server.pd.settings.FileSettings;
 
 /** Command lines and files that were written for pd-server and etcd. */
 class OriginalsTest {

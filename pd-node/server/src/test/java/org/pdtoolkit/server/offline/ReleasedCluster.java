@@ -1,27 +1,28 @@
 package org.pdtoolkit.server.offline;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.pdtoolkit.wire.pdpb.TsoRequest;
-import org.pdtoolkit.server.SingleNode;
-import java.nio.file.Path;
-import org.pdtoolkit.wire.pdpb.PDGrpc;
-import java.util.Map;
-import java.util.List;
-import org.pdtoolkit.server.rest.JsonTree;
-import java.io.IOException;
-import java.util.HashMap;
-import java.nio.file.Files;
-import io.grpc.stub.ClientCalls;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.grpc.CallOptions;
-import org.pdtoolkit.bytes.Bytes;
-import java.util.Base64;
-import org.pdtoolkit.wire.etcdserverpb.AuthUserListRequest;
-import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.server.SingleNode;
+import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
+import org.pdtoolkit.wire.etcdserverpb.AuthUserListRequest;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
 
 /** The cluster that an earlier release described in {@code *-cluster.json} and its keys. */
 final class ReleasedCluster {

@@ -1,26 +1,27 @@
 package org.pdtoolkit.server.offline;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.disk.StorageChoice;
-import org.pdtoolkit.storage.Storage;
-import org.pdtoolkit.storage.Space;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.pdtoolkit.storage.OrderedStore;
-import org.pdtoolkit.kv.Op;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.placement.keys.KeyPath;
-import org.pdtoolkit.bytes.Bytes;
-import org.junit.jupiter.params.provider.Arguments;
 import org.pdtoolkit.storage.AppliedState;
+import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.OrderedStore.Pair;
-import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.storage.Space;
+import org.pdtoolkit.storage.Storage;
 
 class RestoreMarginsTest {
     private final RestoreMargins margins = new RestoreMargins(5_000, 7);

@@ -1,9 +1,5 @@
 package org.pdtoolkit.server.support;
 
-import org.pdtoolkit.placement.PdDatacentres.Passed;
-import org.pdtoolkit.placement.PdLeadership.MemberDetails;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.id.IdPool;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +14,15 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.PdDatacentres.Passed;
 import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.PdLeadership.MemberDetails;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.id.IdPool;
 
 /** A placement layer whose state a test sets; it records what was asked of it. */
 public final class ScriptedPlacement

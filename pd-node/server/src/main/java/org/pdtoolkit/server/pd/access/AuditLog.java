@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.access;
 
-import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.server.work.Redaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -25,10 +23,12 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.server.work.Redaction;
 import org.pdtoolkit.server.work.Retry;
 
 /**

@@ -1,18 +1,18 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
-import org.pdtoolkit.server.errors.Refusal;
-import java.util.Collections;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreLimits;
+import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
 import org.pdtoolkit.server.rest.JsonTree;
 
 /**

@@ -1,15 +1,15 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.server.rest.JsonTree;
-import org.pdtoolkit.bytes.Bytes;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.server.rest.JsonTree;
 
 /** Applies the stored settings, and the limits of single stores, to scheduling. */
 public final class ConfigRecords implements RecordReader {

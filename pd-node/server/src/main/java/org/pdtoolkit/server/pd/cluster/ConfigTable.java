@@ -1,7 +1,7 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import java.util.Collections;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

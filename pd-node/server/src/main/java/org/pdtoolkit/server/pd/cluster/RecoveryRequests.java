@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.server.work.Redaction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -16,6 +15,7 @@ import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Event;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Request;
 import org.pdtoolkit.server.errors.Refusal;
+import org.pdtoolkit.server.work.Redaction;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.schedule.region.RegionValidator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.StorageException;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.schedule.region.RegionValidator;
-import org.pdtoolkit.schedule.cluster.Cluster;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Set;
@@ -9,8 +7,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.region.RegionValidator;
 
 /**
  * Takes in the region that the bootstrap has stored: the only one among the records. It counts

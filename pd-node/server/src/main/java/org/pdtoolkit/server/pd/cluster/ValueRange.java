@@ -1,18 +1,18 @@
 package org.pdtoolkit.server.pd.cluster;
 
-import org.pdtoolkit.schedule.rule.RuleLimits;
-import java.util.function.BiFunction;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.rest.JsonTree;

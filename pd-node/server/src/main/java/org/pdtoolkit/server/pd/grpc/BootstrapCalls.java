@@ -1,10 +1,10 @@
 package org.pdtoolkit.server.pd.grpc;
 
-import org.pdtoolkit.server.pd.cluster.RegionMessages;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.pd.cluster.RegionMessages;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.metapb.Cluster;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.grpc;
 
-import org.pdtoolkit.schedule.cluster.PeerIds;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -9,6 +8,7 @@ import io.grpc.Status;
 import java.util.Optional;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.grpc;
 
-import org.pdtoolkit.schedule.region.RegionValidator;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.server.grpc.MemberChannels;
 import org.pdtoolkit.server.pd.cluster.RegionHistory;
 import org.pdtoolkit.server.pd.cluster.SyncMessages;

@@ -1,9 +1,5 @@
 package org.pdtoolkit.server.pd.grpc;
 
-import org.pdtoolkit.schedule.region.RegionValidator;
-import org.pdtoolkit.server.pd.cluster.RegionMessages;
-import org.pdtoolkit.schedule.cluster.PeerIds;
-import org.pdtoolkit.schedule.region.Region;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -13,6 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.server.pd.cluster.RegionMessages;
 import org.pdtoolkit.server.pd.cluster.RegionReport;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
 import org.pdtoolkit.server.pd.replication.ReplicationMode;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.grpc;
 
-import org.pdtoolkit.server.pd.cluster.ValueRange;
-import org.pdtoolkit.schedule.region.RegionValidator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
@@ -9,10 +7,12 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
 import org.pdtoolkit.server.pd.cluster.StoreHeartbeats;
 import org.pdtoolkit.server.pd.cluster.StoreRegistration;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.pd.replication.ReplicationMode;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.GoText;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.http;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
-import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +13,8 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.pd.settings.BadValue;
 import org.pdtoolkit.server.pd.settings.ConfigEdit;
 import org.pdtoolkit.server.pd.settings.ConfigItems;

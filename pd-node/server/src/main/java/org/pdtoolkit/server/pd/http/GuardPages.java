@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.http;
 
-import org.pdtoolkit.server.errors.Refusal;
-import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.observe.Histogram;
 import org.pdtoolkit.server.observe.Histograms;
 import org.pdtoolkit.server.observe.MetricRegistry;
@@ -20,6 +19,7 @@ import org.pdtoolkit.server.pd.access.GuardSettings;
 import org.pdtoolkit.server.pd.access.GuardSettings.Section;
 import org.pdtoolkit.server.pd.access.Limit;
 import org.pdtoolkit.server.pd.access.RequestGuard;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.pd.settings.BadValue;
 import org.pdtoolkit.server.pd.settings.ConfigEdit;
 import org.pdtoolkit.server.port.HttpCall;

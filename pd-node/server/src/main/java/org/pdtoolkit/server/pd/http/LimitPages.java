@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.http;
 
-import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.StoreChanges;
 import org.pdtoolkit.server.pd.cluster.StoreChanges.NewLimit;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.pd.settings.ConfigView;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.http;
 
-import org.pdtoolkit.server.pd.cluster.ValueRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.LabelFormat;
 import org.pdtoolkit.server.pd.cluster.StoreChanges;
 import org.pdtoolkit.server.pd.cluster.StoreDirectory;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.BadBody;

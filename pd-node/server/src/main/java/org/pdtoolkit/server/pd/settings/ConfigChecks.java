@@ -1,9 +1,9 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.schedule.option.Setting;
 import java.util.Arrays;
 import java.util.List;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.wire.ConfigErrors;

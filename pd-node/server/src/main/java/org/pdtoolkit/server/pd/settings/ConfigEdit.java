@@ -1,12 +1,12 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Entry;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Group;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;

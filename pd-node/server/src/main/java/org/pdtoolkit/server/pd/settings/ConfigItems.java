@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import org.pdtoolkit.server.pd.cluster.StoreVersion;
 import org.pdtoolkit.wire.ConfigErrors;
 

@@ -1,14 +1,14 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
-import org.pdtoolkit.server.pd.cluster.SettingForm;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Entry;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Group;
 import org.pdtoolkit.server.pd.cluster.ConfigTable.Row;
+import org.pdtoolkit.server.pd.cluster.SettingForm;
 import org.pdtoolkit.server.rest.JsonTree;
 
 /**

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.kv.OpResult;
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,11 +7,13 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.wire.ConfigErrors;
 

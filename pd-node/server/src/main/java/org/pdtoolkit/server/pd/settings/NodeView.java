@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.config.EtcdKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.server.config.ConfigSchema;
+import org.pdtoolkit.server.config.EtcdKeys;
 import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.config.TlsSettings;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;

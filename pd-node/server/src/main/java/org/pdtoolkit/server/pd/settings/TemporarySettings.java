@@ -1,12 +1,7 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.pd.cluster.SalvagedJson;
-import org.pdtoolkit.server.pd.cluster.SettingForm;
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
-import org.pdtoolkit.server.pd.cluster.ValueRange;
-import java.util.regex.Pattern;
-import java.math.BigInteger;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -25,6 +21,10 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
+import org.pdtoolkit.server.pd.cluster.SalvagedJson;
+import org.pdtoolkit.server.pd.cluster.SettingForm;
+import org.pdtoolkit.server.pd.cluster.ValueRange;
 import org.pdtoolkit.server.rest.JsonTree;
 import org.pdtoolkit.wire.ConfigErrors;
 

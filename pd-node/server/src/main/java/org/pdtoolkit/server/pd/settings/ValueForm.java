@@ -1,6 +1,5 @@
 package org.pdtoolkit.server.pd.settings;
 
-import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.server.pd.cluster.ConfigTable;
 import org.pdtoolkit.server.pd.cluster.SchedulerList;
 import org.pdtoolkit.server.rest.JsonTree;
 

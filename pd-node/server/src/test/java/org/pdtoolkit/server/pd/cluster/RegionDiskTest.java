@@ -3,11 +3,10 @@ package org.pdtoolkit.server.pd.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.pdtoolkit.storage.RegionStore.Write;
-import java.util.concurrent.CountDownLatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
@@ -17,6 +16,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.support.ScriptedScheduling;
 import org.pdtoolkit.storage.RegionStore;
+import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.StorageException;
 
 class RegionDiskTest {
