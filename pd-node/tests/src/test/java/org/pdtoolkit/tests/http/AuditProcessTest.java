@@ -62,21 +62,42 @@ class AuditProcessTest {
               audit.enable-audit false true
             """;
 
+    private static final int ATTEMPTS = 4;
+    private static final String NOT_COMPARED = "note=could not be compared";
+
     @TempDir private Path directory;
     private HttpClient http = HttpClient.newHttpClient();
 
     /** The member that is asked. */
     private String url;
 
+    /**
+     * The audit waits one second for the state that it compares, which an overloaded machine can
+     * exceed. The scenario then starts again on a new cluster; one run must show every change.
+     */
     @Test
     void changesAreRecordedAndOutliveTheLeader() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                recordChangesAndLoseTheLeader(directory.resolve("attempt" + attempt));
+                return;
+            } catch (AssertionError e) {
+                if (attempt == ATTEMPTS || !String.valueOf(e.getMessage()).contains(NOT_COMPARED)) {
+                    throw e;
+                }
+                System.out.println("repeating the scenario after: " + e.getMessage());
+            }
+        }
+    }
+
+    private void recordChangesAndLoseTheLeader(Path run) {
         try (LocalCluster cluster =
-                        new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+                        new LocalCluster(List.of("file", "h2", "file"), run, List.of());
                 NodeProcess stores =
                         new NodeProcess(
                                 "stores",
                                 List.of("stores", "--pd", String.join(",", cluster.clientUrls())),
-                                directory.resolve("stores"))) {
+                                run.resolve("stores"))) {
             cluster.start();
             String leader = cluster.awaitLeader(PATIENCE);
             String follower = leader.equals("pd2") ? "pd3" : "pd2";
