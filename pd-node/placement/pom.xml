@@ -13,7 +13,7 @@
 
   <artifactId>pd-placement</artifactId>
   <name>pd-placement</name>
-  <description>Elections, timestamps, ids and the cluster, as a client of ReplicatedKv.</description>
+  <description>PD leader election, TSO, id allocation and cluster state on top of ReplicatedKv.</description>
 
   <dependencies>
     <dependency>

@@ -4,13 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Asks other members what {@link PdDatacentres} answers there.
+ * Client for calling {@link PdDatacentres} methods on other members.
  *
- * <p>Thread: called on the owner thread, must not block; answers on any, and always within a few
- * seconds.
+ * <p>Thread: called on the owner thread and must not block. Futures complete on any thread, always
+ * within a few seconds.
  */
 public interface AllocatorPeers {
-    /** Of a cluster without datacentres. */
+    /** Fails every call. For clusters without Local TSO. */
     AllocatorPeers NONE =
             new AllocatorPeers() {
                 @Override
@@ -28,7 +28,9 @@ public interface AllocatorPeers {
                 private <T> CompletableFuture<T> refused() {
                     return CompletableFuture.failedFuture(
                             new PlacementException(
-                                    PlacementError.STORE, "this member asks no other"));
+                                    PlacementError.STORE,
+                                    "cannot call other members: Local TSO is disabled"
+                                            + " on this member"));
                 }
             };
 

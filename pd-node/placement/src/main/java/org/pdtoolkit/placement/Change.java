@@ -10,10 +10,11 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * What a caller wants written, and what it answers then.
+ * A set of record writes, and the function that computes the caller's result.
  *
- * @param writes value by path, see {@link Records}; empty deletes
- * @param answer runs after the writes have come true and the state has followed
+ * @param writes the new value by path (see {@link Records}); an empty value deletes the record
+ * @param answer computes the result after the writes are persisted and applied to the in-memory
+ *     state
  */
 public record Change<T>(Map<String, Optional<Bytes>> writes, Function<Scheduling, T> answer) {
     public Change {
@@ -21,12 +22,12 @@ public record Change<T>(Map<String, Optional<Bytes>> writes, Function<Scheduling
         Objects.requireNonNull(answer, "answer");
     }
 
-    /** Writes nothing. */
+    /** Returns a change with no writes and the given result. */
     public static <T> Change<T> none(T answer) {
         return new Writes().answer(answer);
     }
 
-    /** Collects writes. */
+    /** Builder for a {@link Change}. */
     public static final class Writes {
         private final Map<String, Optional<Bytes>> byPath = new TreeMap<>();
 

@@ -7,29 +7,32 @@ import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Hears what happens in the running cluster and passes it on: to stores, to disk, to followers.
+ * Receives events of the running cluster, so that they can be forwarded to stores, to disk and to
+ * followers.
  *
  * <p>Thread: "regions"; must not block.
  */
 public interface ClusterListener {
-    /** The cluster is about to run here: nothing is loaded yet. */
+    /** Called when the cluster is about to start on this member, before any record is loaded. */
     default void begun(Scheduling scheduling) {}
 
-    /** A store's report was dealt with. */
+    /** Called after a region heartbeat was processed. */
     void reported(RegionChange change);
 
-    /** All these reports were dealt with, in so much time. */
+    /**
+     * Called after a batch of region heartbeats was processed, with the time that the batch took.
+     */
     default void handled(List<Region> reports, long nanos) {}
 
-    /** This member follows, and the leader's report of a region was taken in. */
+    /** Called on a follower after it applied a region synced from the leader. */
     void followed(RegionChange change);
 
-    /** A region from an earlier run has gone: others have its keys. */
+    /** Called when a cached region is dropped, e.g. because newer regions overlap its key range. */
     void outdated(Region region);
 
-    /** A store is to be told something. */
+    /** Called with a command to send to a store. */
     void command(Command command);
 
-    /** The cluster does not run here any more. */
+    /** Called when the cluster stops running on this member. */
     void ended();
 }

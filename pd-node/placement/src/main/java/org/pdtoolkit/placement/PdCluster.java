@@ -5,30 +5,31 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
- * The cluster of stores: its id, and whether its first store has founded it.
+ * The cluster id and bootstrap state of the TiKV cluster.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdCluster {
-    /** The PD cluster id of key {@code /pd/cluster_id}; 0 until known. Unsigned. */
+    /** Returns the unsigned cluster id stored at {@code /pd/cluster_id}, or 0 if not yet known. */
     long clusterId();
 
     /** Returns the pool that {@link PdIds} allocates from. It is safe for any thread. */
     PeerIds idPool();
 
-    /** Whether the cluster object runs on this leader. */
+    /** Returns whether the cluster is bootstrapped and running on this leader. */
     boolean bootstrapped();
 
-    /** Unix nanoseconds of the bootstrap, 0 when not bootstrapped. */
+    /** Returns the bootstrap time in Unix nanoseconds, or 0 if not bootstrapped. */
     long bootstrapTimeNanos();
 
     /**
-     * Writes the four bootstrap keys in one transaction guarded by the absence of the first.
+     * Writes the four bootstrap keys in one transaction, provided that the cluster key does not
+     * exist.
      *
      * @param cluster encoded metapb.Cluster
-     * @param storeId unsigned, for the key
+     * @param storeId unsigned store id, used in the key
      * @param store encoded metapb.Store
-     * @param regionId unsigned, for the key
+     * @param regionId unsigned region id, used in the key
      * @param region encoded metapb.Region
      */
     CompletableFuture<Void> bootstrap(

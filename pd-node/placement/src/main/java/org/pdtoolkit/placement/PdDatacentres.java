@@ -8,50 +8,53 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Timestamps of single datacentres: each has an allocator on one of the members, which answers
- * without asking the others. Also what the members ask one another to keep these timestamps and the
- * global ones in order.
+ * Local TSO. Each datacentre has an allocator on one member, which allocates timestamps without
+ * contacting other members. Also declares the calls between members that keep local and global
+ * timestamps ordered.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdDatacentres {
-    /** Low bits that tell the allocators apart: timestamps of a datacentre are 16 apart. */
+    /** Number of low bits that identify the allocator. A datacentre's timestamps are 16 apart. */
     int SUFFIX_BITS = 4;
 
-    /** Whether this member takes part, {@code enable-local-tso}. */
+    /** Returns whether {@code enable-local-tso} is set on this member. */
     boolean localTimestamps();
 
     /**
-     * Gives out {@code count} timestamps of a datacentre, {@code 1 << SUFFIX_BITS} from one to the
-     * next. Lock-free, touches no disk.
+     * Allocates {@code count} local timestamps, {@code 1 << SUFFIX_BITS} apart. Lock-free and
+     * without disk I/O.
      *
-     * @return the largest of them
+     * @return the largest allocated timestamp
      * @throws PlacementException DATACENTRE_NOT_FOUND, NOT_ALLOCATOR, TSO_EXHAUSTED,
      *     TSO_COUNT_INVALID
      */
     long allocateTimestamps(String datacentre, long count);
 
     /**
-     * The datacentres that this member knows, by name, and which member serves each. Empty where
-     * local timestamps are off.
+     * Returns the allocator leader of each known datacentre, by datacentre name. Empty if Local TSO
+     * is disabled.
      */
     Map<String, Optional<Member>> allocators();
 
-    /** The datacentre of each member that has one, by member id; as {@link #allocators}. */
+    /**
+     * Returns each member's datacentre (dc-location), by member id. Empty if Local TSO is disabled.
+     */
     Map<Long, String> locations();
 
     /**
-     * Orders the allocator of a datacentre to the member of that name. Done when the order stands;
-     * the move follows. Fails with DATACENTRE_NOT_FOUND, MEMBER_NOT_FOUND, TXN_CONFLICT while an
-     * earlier order stands, or STORE.
+     * Requests a transfer of a datacentre's allocator to the named member. Completes when the
+     * request is persisted; the transfer happens afterwards. Fails with DATACENTRE_NOT_FOUND,
+     * MEMBER_NOT_FOUND, STORE, or TXN_CONFLICT if another transfer is pending.
      */
     CompletableFuture<Void> transferAllocator(String datacentre, String memberName);
 
     /**
-     * What became of {@link #passTimestamp}.
+     * Result of {@link #passTimestamp}.
      *
-     * @param largest no timestamp that the allocators here gave out until then was larger
-     * @param datacentres whose allocators are here
+     * @param largest upper bound of the timestamps that this member's allocators had allocated
+     *     before the call
+     * @param datacentres the datacentres whose allocators run on this member
      */
     record Passed(OptionalLong largest, List<String> datacentres) {
         public Passed {
@@ -59,20 +62,21 @@ public interface PdDatacentres {
         }
     }
 
-    /** Makes all allocators on this member give out only timestamps larger than this one. */
+    /** Advances all allocators on this member past {@code timestamp}, like PD's SyncMaxTS. */
     CompletableFuture<Passed> passTimestamp(long timestamp);
 
     /**
-     * What the allocator of a datacentre has to know before it serves.
+     * The PD leader's response to a Local TSO allocator that registers before serving.
      *
-     * @param suffix of its timestamps
-     * @param timestamp its own have to be larger
+     * @param suffix the allocator's timestamp suffix
+     * @param timestamp the allocator must only allocate timestamps above this value
      */
     record Introduction(int suffix, long timestamp) {}
 
     /**
-     * Introduces the allocator of a datacentre to the PD leader, whose global timestamps respect it
-     * from then on. Fails with NOT_LEADER, DATACENTRE_NOT_FOUND, TOO_MANY_DATACENTRES or STORE.
+     * Registers a datacentre's allocator with the PD leader, which then synchronizes global
+     * timestamps with it. Fails with NOT_LEADER, DATACENTRE_NOT_FOUND, TOO_MANY_DATACENTRES or
+     * STORE.
      */
     CompletableFuture<Introduction> introduceAllocator(String datacentre);
 }

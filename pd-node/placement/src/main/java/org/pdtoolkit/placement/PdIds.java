@@ -2,11 +2,11 @@ package org.pdtoolkit.placement;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Ids of stores, regions and peers: none is given out twice. */
+/** Allocates unique ids for stores, regions and peers. */
 public interface PdIds {
     /**
-     * Gives out {@code count} consecutive ids; the future has the last of them, or fails with
-     * {@link PlacementException}.
+     * Allocates {@code count} consecutive ids. The future returns the last id, or fails with {@link
+     * PlacementException}.
      *
      * <p>Thread: any; never blocks.
      */

@@ -6,20 +6,22 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
 /**
- * The replicated store for what PD keeps in it and does not need in memory.
+ * Access to the replicated KV store, for PD data that is not cached in memory.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdKv {
-    /** The key {@code /pd/<cluster id>/<path>}. */
+    /** Returns the key {@code /pd/<cluster id>/<path>}. */
     Bytes key(String path);
 
-    /** Reads, linearizable unless {@code range} says otherwise. On any member. */
+    /**
+     * Reads a range on any member. The read is linearizable unless {@code range} is serializable.
+     */
     CompletableFuture<OpResult.Range> read(Op.Range range);
 
     /**
-     * Carries out {@code txn} if this member still is PD leader at that moment: no write of a
-     * former leader comes through late. Fails with NOT_LEADER, NOT_LEADER_ANYMORE, or STORE.
+     * Executes {@code txn} only if this member is still PD leader when it is applied, so a delayed
+     * write of a former leader has no effect. Fails with NOT_LEADER, NOT_LEADER_ANYMORE or STORE.
      */
     CompletableFuture<OpResult.Txn> write(Op.Txn txn);
 }

@@ -6,49 +6,53 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * The members, which of them is PD leader, and how that changes.
+ * PD membership, the current leader, and leader transfer.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdLeadership {
-    /** Whether this node is PD leader, promoted, and inside every fence right now. */
+    /**
+     * Returns whether this node is the initialized PD leader and its lease, quorum and disk checks
+     * (the fence) pass right now.
+     */
     boolean serving();
 
     /**
-     * The same, and also while a fence is closed for a moment: after a pause or a slow write this
-     * node often goes on leading. For what does no harm should another lead already, such as taking
-     * in reports.
+     * Like {@link #serving}, but stays true while the fence fails briefly, as after a pause or a
+     * slow write. Use it for work that is harmless if another member already leads, such as
+     * accepting heartbeats.
      */
     default boolean promoted() {
         return serving();
     }
 
-    /** The member that this node knows as PD leader; itself only once it serves. */
+    /** Returns the PD leader known to this node. Returns this node only while it is serving. */
     Optional<Member> leader();
 
-    /** The Raft leader as this node knows it. */
+    /** Returns the Raft leader known to this node. */
     Optional<Member> raftLeader();
 
-    /** Members in id order. */
+    /** Returns the members in id order. */
     List<Member> members();
 
-    /** What a member wrote about itself and what operators wrote about it. */
+    /** A member's leader priority and the deployment details that it published. */
     record MemberDetails(
             int leaderPriority, String deployPath, String binaryVersion, String gitHash) {}
 
-    /** Details of a member from its keys; missing keys give 0 and empty texts. */
+    /** Reads a member's details. Missing keys yield 0 or an empty string. */
     CompletableFuture<MemberDetails> memberDetails(long memberId);
 
     /**
-     * One election of a PD leader, as the winner saw it.
+     * A PD leader election, as recorded by the winner.
      *
-     * @param atMillis unix time at which it served, by its clock
-     * @param term of Raft
-     * @param previous the leader before; empty if none was known
-     * @param cause what became of that one
-     * @param leaderlessMillis from its loss until the winner led the Raft group
-     * @param claimMillis until the leader key was won
-     * @param prepareMillis until it served
+     * @param atMillis Unix time at which the winner started serving, by its own clock
+     * @param term the Raft term
+     * @param previous name of the previous leader; empty if unknown
+     * @param cause why the previous leader lost leadership
+     * @param leaderlessMillis time from the loss of the previous leader until the winner led the
+     *     Raft group
+     * @param claimMillis time taken to acquire the leader key
+     * @param prepareMillis time from acquiring the key until serving
      */
     record Election(
             long atMillis,
@@ -60,7 +64,7 @@ public interface PdLeadership {
             long claimMillis,
             long prepareMillis) {
 
-        /** The same with another cause. */
+        /** Returns a copy with a different cause. */
         public Election because(String other) {
             return new Election(
                     atMillis,
@@ -74,31 +78,31 @@ public interface PdLeadership {
         }
     }
 
-    /** The last elections, newest first, as this member knows them. Fails with STORE. */
+    /** Returns the recent elections known to this member, newest first. Fails with STORE. */
     CompletableFuture<List<Election>> elections();
 
     /**
-     * Writes the leader priority of the member of that name. Fails with NOT_LEADER,
-     * MEMBER_NOT_FOUND, TXN_CONFLICT or STORE.
+     * Sets the leader priority of the named member. Fails with NOT_LEADER, MEMBER_NOT_FOUND,
+     * TXN_CONFLICT or STORE.
      */
     CompletableFuture<Void> setLeaderPriority(String memberName, int priority);
 
     /**
-     * Removes the leader priority of a member, which then counts as 0; nothing when there is none.
-     * Fails with NOT_LEADER, TXN_CONFLICT or STORE.
+     * Deletes a member's leader priority, if any; the default is 0. Fails with NOT_LEADER,
+     * TXN_CONFLICT or STORE.
      */
     CompletableFuture<Void> deleteLeaderPriority(long memberId);
 
     /**
-     * Stops serving, then hands Raft leadership to the member of that name; to itself: nothing.
-     * Fails with MEMBER_NOT_FOUND, NOT_LEADER, or STORE when the member cannot lead or did not take
-     * over; this member then is a candidate again.
+     * Stops serving and transfers Raft leadership to the named member. Does nothing if that is this
+     * member. Fails with MEMBER_NOT_FOUND or NOT_LEADER, or with STORE if the target cannot lead or
+     * did not take over; this member then campaigns again.
      */
     CompletableFuture<Void> transferLeader(String memberName);
 
     /**
-     * Stops serving, then hands Raft leadership to any other member; alone: nothing. Fails with
-     * NOT_LEADER or STORE, as above.
+     * Stops serving and transfers Raft leadership to any other member. Does nothing in a
+     * single-member cluster. Fails with NOT_LEADER or STORE, like {@link #transferLeader}.
      */
     CompletableFuture<Void> resignLeader();
 }

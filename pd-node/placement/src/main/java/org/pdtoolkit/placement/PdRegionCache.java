@@ -3,20 +3,20 @@ package org.pdtoolkit.placement;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Regions that this member has in memory. One that is forgotten comes back with the next report of
- * its store.
+ * Removes regions from this member's region cache. A removed region returns with its next
+ * heartbeat.
  *
  * <p>Thread: any; never blocks.
  */
 public interface PdRegionCache {
     /**
-     * Forgets a region.
+     * Removes a region from the cache.
      *
-     * @param onDisk there too
-     * @return whether it was known
+     * @param onDisk whether to delete the region from region storage too
+     * @return whether the region was cached
      */
     CompletableFuture<Boolean> forgetRegion(long id, boolean onDisk);
 
-    /** Forgets all regions, but not those on disk. */
+    /** Removes all regions from the cache. Region storage is not changed. */
     CompletableFuture<Void> forgetRegions();
 }

@@ -3,31 +3,31 @@ package org.pdtoolkit.placement;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lifts timestamps and ids above those in restored data, so that none is given out again.
+ * Advances timestamps and ids past those in restored data, so that none is allocated twice.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
  */
 public interface PdRestore {
-    /** How many ids are skipped by default when the stored data may be behind the stores. */
+    /** Default number of ids to skip when PD's data may be older than the stores' data. */
     long ID_MARGIN = 1_000_000_000;
 
-    /** What became of a timestamp from outside. */
+    /** Result of {@link #liftTimestamps}. */
     enum Lift {
         DONE,
-        /** Timestamps have passed it already. */
+        /** The current timestamp is already past the requested one. */
         BEHIND,
-        /** It is too far ahead; nothing has changed. */
+        /** The requested timestamp is too far ahead; nothing was changed. */
         TOO_FAR
     }
 
     /**
-     * Makes all timestamps from now on larger than {@code timestamp}. They go on from there at
-     * about the pace of the clock.
+     * Makes all future timestamps larger than {@code timestamp}. From there they advance at about
+     * the rate of the clock.
      *
-     * @param aheadMillis further than this it may not be ahead
+     * @param aheadMillis how far {@code timestamp} may be ahead of the current timestamp
      */
     CompletableFuture<Lift> liftTimestamps(long timestamp, long aheadMillis);
 
-    /** Makes all ids from now on larger than {@code id}. */
+    /** Makes all future ids larger than {@code id}. */
     CompletableFuture<Void> liftIds(long id);
 }

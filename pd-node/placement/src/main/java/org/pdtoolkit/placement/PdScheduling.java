@@ -7,42 +7,44 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * The cluster of stores as it runs on the PD leader: what is stored of it, what stores report, and
- * what is scheduled.
+ * Access to the running cluster on the PD leader: its persisted records, heartbeats and scheduling
+ * state.
  *
- * <p>Its state belongs to one thread, "regions", to which functions are handed. They must be short
- * and must not wait. What they throw fails the caller's future and nothing else, so they check
- * first and change afterwards. Thread: any; never blocks. Futures complete on "regions".
+ * <p>The "regions" thread owns the state and runs the functions passed here. These must be short
+ * and must not block. An exception fails the caller's future but rolls nothing back, so a function
+ * must validate before it modifies state.
+ *
+ * <p>Thread: any; never blocks. Futures complete on "regions".
  */
 public interface PdScheduling {
     /**
-     * Answers from the state of the cluster, or changes what is not stored. Fails with NOT_LEADER
-     * or NOT_BOOTSTRAPPED.
+     * Runs a function that reads the cluster state or modifies only non-persistent state. Fails
+     * with NOT_LEADER or NOT_BOOTSTRAPPED.
      */
     <T> CompletableFuture<T> ask(Function<Scheduling, T> question);
 
     /**
-     * Changes what is stored. {@code decision} looks at the state and says what to write; the state
-     * follows when that is durable, and then the caller has its answer. One change at a time: what
-     * a decision has seen still holds when its writes come true.
+     * Changes persisted records. {@code decision} reads the state and returns the writes. Once they
+     * are durable, the in-memory state is updated and the future completes. Changes run one at a
+     * time, so the records that {@code decision} read are still current when its writes apply.
      *
-     * <p>Fails as {@link #ask} does, with NOT_LEADER_ANYMORE if another member has taken over, and
-     * with STORE when the outcome is unknown.
+     * <p>Fails like {@link #ask}, with NOT_LEADER_ANYMORE if another member has taken over, and
+     * with STORE if the outcome is unknown.
      */
     <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision);
 
-    /** What is stored of the cluster; nothing while it does not run here. */
+    /** Returns the persisted records; empty while the cluster is not running on this member. */
     Records records();
 
-    /** The regions as they are known now, on followers too. */
+    /** Returns a snapshot of the region cache. Also available on followers. */
     RegionReads regions();
 
-    /** Hands in what a store reports of a region; see {@link #whenRoom}. */
+    /** Queues a region heartbeat. Use {@link #whenRoom} for backpressure. */
     void report(Region region);
 
     /**
-     * Runs {@code next} when another report may come: at once, or later on another thread if more
-     * came than could be dealt with.
+     * Runs {@code next} when the heartbeat queue has capacity: immediately, or later on another
+     * thread if the queue is full.
      */
     void whenRoom(Runnable next);
 }

@@ -2,27 +2,27 @@ package org.pdtoolkit.placement;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Timestamps that grow over the whole life of the cluster. */
+/** Allocates global timestamps (TSO), which increase over the lifetime of the cluster. */
 public interface PdTimestamps {
     /**
-     * Gives out {@code count} consecutive timestamps and checks the fence again afterwards.
+     * Allocates {@code count} consecutive timestamps, then checks again that this member is leader.
      *
-     * <p>Thread: any, lock-free, touches no disk.
+     * <p>Thread: any; lock-free and without disk I/O.
      *
      * @param count 1..2^18
-     * @return the largest of them, {@code physical_ms << 18 | logical}
+     * @return the largest allocated timestamp, {@code physical_ms << 18 | logical}
      * @throws PlacementException NOT_LEADER, NOT_LEADER_ANYMORE, TSO_NOT_READY, TSO_EXHAUSTED,
-     *     TSO_COUNT_INVALID; TSO_SHARED while datacentres have allocators of their own: only {@link
-     *     #agreeOnTimestamps} gives any then
+     *     TSO_COUNT_INVALID; TSO_SHARED if Local TSO allocators exist, in which case the caller
+     *     must use {@link #agreeOnTimestamps}
      */
     long allocateTimestamps(long count);
 
     /**
-     * The same, after asking the allocators of all datacentres if there are any: larger than every
-     * timestamp that one of them has answered, smaller than all that they will give out afterwards.
+     * Like {@link #allocateTimestamps}, but synchronizes with all Local TSO allocators, if any. The
+     * result is larger than every local timestamp already returned and smaller than every later
+     * one.
      *
-     * <p>Thread: any, never blocks. Fails with {@link PlacementException}, TSO_NOT_AGREED among
-     * them.
+     * <p>Thread: any; never blocks. Fails with {@link PlacementException}, e.g. TSO_NOT_AGREED.
      */
     default CompletableFuture<Long> agreeOnTimestamps(long count) {
         try {

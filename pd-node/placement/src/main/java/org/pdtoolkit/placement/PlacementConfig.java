@@ -7,19 +7,20 @@ import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What the placement layer is told once, at construction.
+ * Immutable configuration of the placement layer.
  *
- * @param leaseSeconds lease of the leader key, {@code lease}
- * @param tsoSaveIntervalMillis length of the saved timestamp window, {@code tso-save-interval}
- * @param tsoUpdateIntervalMillis pace of the physical part, {@code tso-update-physical-interval}
+ * @param leaseSeconds TTL of the leader key's lease, {@code lease}
+ * @param tsoSaveIntervalMillis length of the persisted timestamp window, {@code tso-save-interval}
+ * @param tsoUpdateIntervalMillis interval between updates of the physical time, {@code
+ *     tso-update-physical-interval}
  * @param leaderPriorityCheckMillis {@code leader-priority-check-interval}
- * @param memberValue this member as encoded pdpb.Member: the value of the leader key
- * @param memberIdOf reads the member id out of a leader value; empty if it cannot
- * @param deployPath written under this member's key, as are the next two
- * @param localTso whether this member takes part in the allocators of datacentres, {@code
- *     enable-local-tso}
- * @param datacentre where this member is, label {@code zone}; may be empty
- * @param entropy 64 random bits a call; chooses the cluster id
+ * @param memberValue this member as an encoded pdpb.Member, used as the value of the leader key
+ * @param memberIdOf parses the member id from a leader key's value; empty if the value is invalid
+ * @param deployPath published under this member's key, like {@code binaryVersion} and {@code
+ *     gitHash}
+ * @param localTso {@code enable-local-tso}
+ * @param datacentre this member's {@code zone} label; may be empty
+ * @param entropy supplies 64 random bits per call, for the cluster id and lease ids
  */
 public record PlacementConfig(
         long leaseSeconds,
@@ -43,7 +44,7 @@ public record PlacementConfig(
     public PlacementConfig {
         requireAtLeast("lease", leaseSeconds, 1);
         requireAtLeast("tso-update-physical-interval", tsoUpdateIntervalMillis, 1);
-        // The window must outlast a few updates, else every update would wait for a save.
+        // The window must span several updates, or every update would wait for a save.
         requireAtLeast("tso-save-interval", tsoSaveIntervalMillis, 4 * tsoUpdateIntervalMillis);
         requireAtLeast("leader-priority-check-interval", leaderPriorityCheckMillis, 1);
         Objects.requireNonNull(memberValue, "memberValue");
@@ -57,7 +58,8 @@ public record PlacementConfig(
 
     private static void requireAtLeast(String key, long value, long least) {
         if (value < least) {
-            throw new IllegalArgumentException(key + " is " + value + ", the least is " + least);
+            throw new IllegalArgumentException(
+                    key + " is " + value + ", but must be at least " + least);
         }
     }
 }

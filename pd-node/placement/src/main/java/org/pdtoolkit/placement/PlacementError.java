@@ -1,36 +1,38 @@
 package org.pdtoolkit.placement;
 
-/** Why the placement layer refused. Wire texts live in the error catalogue only. */
+/** Error codes of the placement layer. The error catalogue maps them to wire messages. */
 public enum PlacementError {
     /** This member is not the serving PD leader. */
     NOT_LEADER,
-    /** The lease or the fence ran out while the request was under way. */
+    /** The leader's lease expired or its fence check failed during the request. */
     NOT_LEADER_ANYMORE,
-    /** Leader, but timestamps cannot be given yet (window not saved). Retry after a pause. */
+    /**
+     * This member is leader, but the timestamp window is not persisted yet. Retry after a delay.
+     */
     TSO_NOT_READY,
     /**
-     * The logical part is used up and the physical part may not move past the saved window. Retry.
+     * The logical part is exhausted and the physical part has reached the persisted window. Retry.
      */
     TSO_EXHAUSTED,
-    /** Count is 0 or above 2^18, or above what fits between the timestamps of others. */
+    /** The count is 0, or exceeds 2^18 or the lower limit that applies with a Local TSO suffix. */
     TSO_COUNT_INVALID,
-    /** Datacentres have allocators, which have to be asked first. */
+    /** Local TSO allocators exist, so a global timestamp must be synchronized with them. */
     TSO_SHARED,
-    /** The allocators of the datacentres could not all be asked in time. Retry. */
+    /** Synchronization with the Local TSO allocators timed out. Retry. */
     TSO_NOT_AGREED,
-    /** No member has registered the datacentre, or local timestamps are off. */
+    /** No member has registered the datacentre, or Local TSO is disabled. */
     DATACENTRE_NOT_FOUND,
-    /** This member does not serve the datacentre's timestamps. */
+    /** This member is not the Local TSO allocator of the datacentre. */
     NOT_ALLOCATOR,
     /** There is no suffix left for another datacentre. */
     TOO_MANY_DATACENTRES,
     ALREADY_BOOTSTRAPPED,
-    /** This member leads, but no store has founded the cluster yet. */
+    /** This member is leader, but the cluster is not bootstrapped yet. */
     NOT_BOOTSTRAPPED,
-    /** A guarded write lost against another writer. */
+    /** A conditional write conflicted with another writer. */
     TXN_CONFLICT,
     ID_EXHAUSTED,
     MEMBER_NOT_FOUND,
-    /** The store below failed; see the cause. */
+    /** The underlying KV store failed; see the cause. */
     STORE
 }

@@ -1,9 +1,9 @@
 package org.pdtoolkit.placement;
 
-/** Something worth a log line; the server logs it, tests assert it. */
+/** An event of the placement layer. The server logs events, and tests assert on them. */
 public sealed interface PlacementEvent {
 
-    /** How loud the line should be. */
+    /** Log level of an event. */
     enum Severity {
         DEBUG,
         INFO,
@@ -12,15 +12,15 @@ public sealed interface PlacementEvent {
 
     Severity severity();
 
-    /** One line without a trailing dot. */
+    /** Returns the log message: one line without a trailing period. */
     String text();
 
-    /** The member that this is about, 0 if it is about none or about this one. */
+    /** Returns the id of the other member that the event concerns, or 0 if there is none. */
     default long memberId() {
         return 0;
     }
 
-    /** The cluster id was read or, with {@code created}, chosen by this member. */
+    /** This member read the cluster id, or generated it if {@code created} is true. */
     record ClusterIdentified(long clusterId, boolean created) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -51,7 +51,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The key of the PD leader that this member followed is gone. */
+    /** The PD leader that this member followed was lost. */
     record LeaderLost(long memberId) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -60,14 +60,14 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "pd leader gone member=" + Long.toHexString(memberId);
+            return "lost pd leader member=" + Long.toHexString(memberId);
         }
     }
 
     /**
-     * A leader key that binds no member any more was removed (ADR 0002).
+     * A stale leader key was removed (ADR 0002).
      *
-     * @param memberId its holder, 0 when its value named none
+     * @param memberId the key's former holder, or 0 if its value was invalid
      */
     record StaleLeaderKeyRemoved(long memberId, long revision) implements PlacementEvent {
         @Override
@@ -84,7 +84,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The leader key was won; promotion follows. */
+    /** This member acquired the leader key and will now initialize as leader. */
     record CampaignWon(long lease, long revision) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -93,14 +93,14 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "won the leader key lease="
+            return "acquired the leader key lease="
                     + Long.toUnsignedString(lease)
                     + " revision="
                     + revision;
         }
     }
 
-    /** The campaign ended without the key. */
+    /** The campaign failed to acquire the leader key. */
     record CampaignLost(String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -109,11 +109,11 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "campaign lost reason=\"" + reason + '"';
+            return "campaign for pd leader failed reason=\"" + reason + '"';
         }
     }
 
-    /** This member serves as PD leader from now on. */
+    /** This member started serving as PD leader. */
     record LeaderElected(long lease, long revision, long tookMillis) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -127,12 +127,12 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * The store has answered a renewal of the leader's lease.
+     * A keep-alive request for the leader's lease completed.
      *
-     * @param renewed else there was an error, and the next one may do
-     * @param tookNanos from the request to its answer
-     * @param sinceLastNanos from the request before to this one; 0: it was the first
-     * @param leftNanos of the lease, after the answer
+     * @param renewed false if the request failed; the next one may still succeed
+     * @param tookNanos latency of the request
+     * @param sinceLastNanos time since the previous request, or 0 for the first
+     * @param leftNanos remaining lease time after the response
      */
     record LeaseRenewal(boolean renewed, long tookNanos, long sinceLastNanos, long leftNanos)
             implements PlacementEvent {
@@ -143,7 +143,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return (renewed ? "renewed" : "did not renew")
+            return (renewed ? "renewed" : "failed to renew")
                     + " the leader lease took="
                     + tookNanos / 1_000
                     + "us left="
@@ -152,7 +152,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** A step between winning and serving failed. */
+    /** An initialization step failed after this member acquired the leader key. */
     record PromotionFailed(String step, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -161,11 +161,11 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "promotion failed step=" + step + " reason=\"" + reason + '"';
+            return "failed to initialize as pd leader step=" + step + " reason=\"" + reason + '"';
         }
     }
 
-    /** This member no longer is PD leader. */
+    /** This member is no longer PD leader. */
     record SteppedDown(StepDownReason reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -180,7 +180,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** Raft leadership, and PD leadership with it, is being handed over. */
+    /** A transfer of Raft leadership, and with it PD leadership, has started. */
     record HandOverStarted(long memberId, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -189,7 +189,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "handing over leadership member="
+            return "transferring leadership to member="
                     + Long.toHexString(memberId)
                     + " reason=\""
                     + reason
@@ -197,7 +197,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The hand-over did not happen; this member is a candidate again. */
+    /** A leader transfer failed; this member campaigns again. */
     record HandOverFailed(long memberId, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -206,7 +206,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "hand-over failed member="
+            return "failed to transfer leadership to member="
                     + Long.toHexString(memberId)
                     + " reason=\""
                     + reason
@@ -214,7 +214,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** A store request failed and is tried again. */
+    /** A request to the KV store failed and will be retried. */
     record StoreRetry(String what, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -223,15 +223,15 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return what + " failed, trying again reason=\"" + reason + '"';
+            return what + " failed, retrying reason=\"" + reason + '"';
         }
     }
 
     /**
-     * The wall clock moved against the monotonic clock; timestamps do not follow.
+     * The wall clock jumped relative to the monotonic clock. Timestamps do not follow the jump.
      *
-     * @param jumpMillis forwards if positive
-     * @param offsetMillis wall clock less the clock of the timestamps, after the jump
+     * @param jumpMillis size of the jump; positive is forward
+     * @param offsetMillis wall clock minus the TSO clock, after the jump
      */
     record ClockJump(long jumpMillis, long offsetMillis) implements PlacementEvent {
         @Override
@@ -245,14 +245,15 @@ public sealed interface PlacementEvent {
                     + jumpMillis
                     + "ms offset="
                     + offsetMillis
-                    + "ms, timestamps slew towards it; check time synchronisation";
+                    + "ms, timestamps will converge on it gradually; check time synchronisation";
         }
     }
 
     /**
-     * At the start of a term the wall clock was far ahead of the cluster's time, which goes on.
+     * At the start of a term the wall clock was far ahead of the cluster time, so timestamps
+     * continue from the cluster time.
      *
-     * @param aheadMillis wall clock less the cluster's time
+     * @param aheadMillis wall clock minus the cluster time
      */
     record ClockDistrusted(long aheadMillis) implements PlacementEvent {
         @Override
@@ -262,17 +263,17 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "wall clock is ahead of the cluster's time by="
+            return "wall clock is ahead of the previous leader's timestamps by="
                     + aheadMillis
-                    + "ms, timestamps go on from the cluster's time; check time synchronisation";
+                    + "ms, continuing from the previous leader's time; check time synchronisation";
         }
     }
 
     /**
-     * At the start of a term the wall clock was behind the last saved window; timestamps start
+     * At the start of a term the wall clock was behind the persisted window, so timestamps start
      * after the window.
      *
-     * @param behindMillis end of the window less the wall clock
+     * @param behindMillis end of the window minus the wall clock
      */
     record ClockBehind(long behindMillis) implements PlacementEvent {
         @Override
@@ -284,7 +285,7 @@ public sealed interface PlacementEvent {
         public String text() {
             return "wall clock is behind the saved timestamp by="
                     + behindMillis
-                    + "ms, timestamps start after it; check time synchronisation";
+                    + "ms, continuing from the saved timestamp; check time synchronisation";
         }
     }
 
@@ -301,7 +302,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The timestamp window could not be extended; that is tried again. */
+    /** The timestamp window could not be extended; the save will be retried. */
     record WindowNotSaved(String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -310,7 +311,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "saving the timestamp window failed, trying again reason=\"" + reason + '"';
+            return "failed to save the timestamp window, retrying reason=\"" + reason + '"';
         }
     }
 
@@ -361,7 +362,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** This member serves the timestamps of a datacentre. */
+    /** This member became the Local TSO allocator of a datacentre. */
     record AllocatorElected(String datacentre, long revision, long tookMillis)
             implements PlacementEvent {
         @Override
@@ -371,7 +372,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "serving timestamps of dc="
+            return "serving as local tso allocator dc="
                     + datacentre
                     + " revision="
                     + revision
@@ -381,7 +382,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** This member serves the timestamps of a datacentre no more. */
+    /** This member is no longer the Local TSO allocator of a datacentre. */
     record AllocatorSteppedDown(String datacentre, StepDownReason reason)
             implements PlacementEvent {
         @Override
@@ -391,7 +392,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "no longer serving timestamps of dc="
+            return "stepped down as local tso allocator dc="
                     + datacentre
                     + " reason=\""
                     + reason.text()
@@ -399,7 +400,9 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** This member won the allocator of a datacentre, or tried to, and could not serve. */
+    /**
+     * This member failed to become the Local TSO allocator of a datacentre, or to initialize it.
+     */
     record AllocatorNotReady(String datacentre, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -408,11 +411,15 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "not serving timestamps of dc=" + datacentre + " reason=\"" + reason + '"';
+            return "local tso allocator is not ready dc="
+                    + datacentre
+                    + " reason=\""
+                    + reason
+                    + '"';
         }
     }
 
-    /** The PD leader gave a datacentre the suffix of its timestamps. */
+    /** The PD leader assigned a timestamp suffix to a datacentre. */
     record DatacentreNumbered(String datacentre, int suffix) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -421,11 +428,11 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "timestamps of dc=" + datacentre + " have suffix=" + suffix;
+            return "assigned local tso suffix dc=" + datacentre + " suffix=" + suffix;
         }
     }
 
-    /** Global timestamps wait because an allocator of a datacentre did not answer. */
+    /** Global TSO requests timed out because a Local TSO allocator did not respond. */
     record TimestampsNotAgreed(String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -434,7 +441,9 @@ public sealed interface PlacementEvent {
 
         @Override
         public String text() {
-            return "global timestamps wait for a datacentre reason=\"" + reason + '"';
+            return "global tso timed out waiting for a local tso allocator reason=\""
+                    + reason
+                    + '"';
         }
     }
 }

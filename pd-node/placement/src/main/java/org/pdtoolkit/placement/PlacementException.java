@@ -1,6 +1,6 @@
 package org.pdtoolkit.placement;
 
-/** A refusal by the placement layer; see {@link PlacementError}. */
+/** Thrown when the placement layer rejects or fails a request; see {@link PlacementError}. */
 public final class PlacementException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class PlacementException extends RuntimeException {
     }
 
     public PlacementException(PlacementError error, String message, Throwable cause) {
-        // No stack trace: refusals are ordinary answers and travel across threads.
+        // No stack trace: these errors are expected responses and are passed between threads.
         super(message, cause, false, false);
         this.error = error;
     }

@@ -7,25 +7,28 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * Turns records of one kind into the state of scheduling: all of them when a member begins to lead,
- * then those that change. It is the only way from disk into memory, so both always agree.
+ * Loads one kind of record into the scheduling state: all records when a member becomes leader, and
+ * changed records afterwards. This is the only path from disk to memory, so the two stay
+ * consistent.
  *
  * <p>Thread: "regions".
  */
 public interface RecordReader {
-    /** Which {@link Records} it reads: a path, or all that begin with one that ends in a slash. */
+    /**
+     * Returns the paths of the {@link Records} to read. A path that ends in a slash is a prefix.
+     */
     List<String> paths();
 
     /**
-     * Records that every cluster has, if some are missing: of a new cluster, or one that an older
-     * version has founded. They are written before the cluster runs.
+     * Returns defaults for required records that are missing, as in a new cluster or one
+     * bootstrapped by an older version. They are persisted before the cluster starts.
      */
     default Map<String, Bytes> missing(Records records) {
         return Map.of();
     }
 
     /**
-     * Parses a value that is about to be written, as {@link #read} would. An exception refuses the
+     * Parses a value that is about to be written, as {@link #read} would. An exception rejects the
      * whole change.
      */
     default void validate(String path, Bytes value) {}
@@ -35,7 +38,7 @@ public interface RecordReader {
      * org.pdtoolkit.schedule.cluster.Failures}. If this method throws, scheduling stops until a
      * later call, which gets the same paths again, succeeds.
      *
-     * @param changed paths among those of this reader; one without a record was deleted
+     * @param changed this reader's changed paths; a path without a record was deleted
      */
     void read(Set<String> changed, Records records, Scheduling into);
 }

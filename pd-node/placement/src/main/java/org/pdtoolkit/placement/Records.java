@@ -8,8 +8,8 @@ import org.pcollections.TreePMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What is stored of the cluster, by path: the key without {@code /pd/<cluster id>/}. Values are as
- * PD encodes them. {@link RecordReader}s say which paths are here.
+ * The persisted cluster metadata, by path. A path is the key without {@code /pd/<cluster id>/}.
+ * Values use PD's encoding. The {@link RecordReader}s determine which paths are loaded.
  *
  * <p>Thread: safe, immutable.
  */
@@ -18,13 +18,13 @@ public final class Records {
 
     private static final int PADDED_DIGITS = 20;
 
-    /** metapb.Cluster; its existence means bootstrapped. */
+    /** Path of the metapb.Cluster, which exists once the cluster is bootstrapped. */
     public static final String CLUSTER = "raft";
 
-    /** Prefix of metapb.Store by id. */
+    /** Path prefix of the metapb.Store records, followed by the store id. */
     public static final String STORES = "raft/s/";
 
-    /** All settings, JSON. */
+    /** Path of the configuration, stored as JSON. */
     public static final String CONFIG = "config";
 
     private final TreePMap<String, Bytes> values;
@@ -37,18 +37,18 @@ public final class Records {
         return new Records(TreePMap.from(values));
     }
 
-    /** Path of a store's record. */
+    /** Returns the path of a store's record. */
     public static String store(long id) {
         return STORES + padded(id);
     }
 
-    /** An id in 20 digits, as most paths have it. */
+    /** Returns the id zero-padded to 20 digits, as used in most paths. */
     public static String padded(long id) {
         String digits = Long.toUnsignedString(id);
         return "0".repeat(PADDED_DIGITS - digits.length()) + digits;
     }
 
-    /** Null when there is none. */
+    /** Returns the value at the path, or null if there is none. */
     public Bytes get(String path) {
         return values.get(path);
     }
@@ -57,7 +57,7 @@ public final class Records {
         return values.keySet();
     }
 
-    /** Everything whose path begins with {@code prefix}, in the order of the paths. */
+    /** Returns the records whose path starts with {@code prefix}, sorted by path. */
     public SortedMap<String, Bytes> under(String prefix) {
         return values.subMap(prefix, prefix + Character.MAX_VALUE);
     }

@@ -1,22 +1,22 @@
 package org.pdtoolkit.placement;
 
-/** Why a term of office as PD leader ended. */
+/** The reason why a member stepped down as PD leader. */
 public enum StepDownReason {
     /** This member no longer leads the Raft group, or leads it in another term. */
     RAFT_LEADERSHIP_LOST("raft leadership lost"),
-    /** The lease was not renewed in time, or the store no longer knows it. */
+    /** The lease was not renewed in time, or no longer exists. */
     LEASE_LOST("leader lease lost"),
-    /** The leader key was deleted, or a guarded write found it changed. */
+    /** The leader key was deleted, or a conditional write found that it had changed. */
     LEADER_KEY_LOST("leader key lost"),
-    /** No write of this member's disk finished within the bound for a whole lease. */
+    /** This member's disk was stalled for a full lease period. */
     DISK_STALLED("disk stalled"),
-    /** The timestamp window ran dry and could not be extended. */
+    /** The timestamp window was exhausted and could not be extended. */
     WINDOW_LOST("timestamp window could not be extended"),
-    /** A step between winning and serving failed. */
+    /** An initialization step failed after the leader key was acquired. */
     PROMOTION_FAILED("promotion failed"),
-    /** Leadership is handed to another member. */
+    /** Leadership is being transferred to another member. */
     HAND_OVER("handing over"),
-    /** The node stops. */
+    /** The node is shutting down. */
     STOPPING("stopping");
 
     private final String text;

@@ -1,10 +1,10 @@
 package org.pdtoolkit.placement;
 
-/** The two clocks of this machine. Thread: any; never blocks. */
+/** The monotonic clock and the wall clock. Thread: any; never blocks. */
 public interface TimeSource {
-    /** Monotonic nanoseconds on the scale of {@link System#nanoTime}; never goes back. */
+    /** Returns monotonic nanoseconds on the scale of {@link System#nanoTime}. */
     long monotonicNanos();
 
-    /** Wall clock as unix milliseconds; may jump either way at any time. */
+    /** Returns the wall clock in Unix milliseconds. The value may jump in either direction. */
     long wallMillis();
 }

@@ -16,8 +16,8 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Finds out, through the store and before anything else, which PD cluster this is. The first member
- * chooses the id: unix seconds in the upper half, random bits in the lower.
+ * Loads the cluster id from the KV store at startup, or creates it if it does not exist. A new id
+ * has Unix seconds in the upper 32 bits and random bits in the lower 32.
  *
  * <p>Thread: owner.
  */
@@ -36,14 +36,14 @@ public final class ClusterIdentity {
     private boolean running;
     private boolean asking;
 
-    /** Grows with every request; answers to older ones are dropped. */
+    /** Incremented for every request; responses to older requests are ignored. */
     private long attempt;
 
     private long attemptRaftTerm;
     private long nextTryNanos = Long.MIN_VALUE;
 
     /**
-     * @param known told the id once, never 0
+     * @param known called once with the cluster id, which is never 0
      */
     public ClusterIdentity(
             OwnedKv kv,
@@ -73,7 +73,7 @@ public final class ClusterIdentity {
         if (!running || consensus.leaderId() == 0) {
             return;
         }
-        // A request sent to a dead Raft leader may take its whole timeout: asks the new one.
+        // A request to a dead Raft leader can hang until its timeout, so retry in a new term.
         boolean overtaken = asking && consensus.term() != attemptRaftTerm;
         if (overtaken || (!asking && time.monotonicNanos() >= nextTryNanos)) {
             asking = true;
@@ -121,7 +121,7 @@ public final class ClusterIdentity {
     }
 
     private void accept(KeyValue stored) {
-        // 0 stands for "not known" on the wire, so it is no id either.
+        // 0 means "unknown" on the wire, so it is not a valid id.
         if (stored.value().size() != Long.BYTES || stored.value().toLong() == 0) {
             retry("the stored cluster id is invalid: " + stored.value());
         } else {
@@ -138,6 +138,6 @@ public final class ClusterIdentity {
     private void retry(String reason) {
         asking = false;
         nextTryNanos = time.monotonicNanos() + RETRY_NANOS;
-        events.accept(new PlacementEvent.StoreRetry("finding the cluster id", reason));
+        events.accept(new PlacementEvent.StoreRetry("loading the cluster id", reason));
     }
 }

@@ -24,10 +24,10 @@ import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Whether the cluster is bootstrapped: known from the store at the start of a term, or made so by
- * the first store. What runs on a bootstrapped cluster is entered and left from here.
+ * Tracks whether the cluster is bootstrapped: loads the state at the start of a term and handles
+ * the Bootstrap request. Starts and stops the service that needs a bootstrapped cluster.
  *
- * <p>Thread: owner writes; the two getters are for any.
+ * <p>Thread: owner; the two getters may be called from any thread.
  */
 public final class ClusterState implements Duty {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -41,7 +41,7 @@ public final class ClusterState implements Duty {
 
     private Term term;
 
-    /** The bootstrap whose caller waits for everything to run; a completed one when none does. */
+    /** Future of a bootstrap request that waits for the cluster to start; otherwise completed. */
     private CompletableFuture<Void> founding = CompletableFuture.completedFuture(null);
 
     /** Single writer: the owner. */
@@ -50,8 +50,8 @@ public final class ClusterState implements Duty {
     private volatile long bootstrapTimeNanos;
 
     /**
-     * @param body runs while the cluster is bootstrapped and this member leads
-     * @param resign ends a term in which the body does not get ready
+     * @param body runs while the cluster is bootstrapped and this member is leader
+     * @param resign ends the term if {@code body} fails to start
      */
     public ClusterState(
             OwnedKv kv,
@@ -73,12 +73,12 @@ public final class ClusterState implements Duty {
         return "cluster";
     }
 
-    /** Whether the cluster runs here: bootstrapped, and this member is leader. */
+    /** Returns whether the cluster is bootstrapped and this member is leader. */
     public boolean running() {
         return running;
     }
 
-    /** Unix nanoseconds, 0 when not running. */
+    /** Returns the bootstrap time in Unix nanoseconds, or 0 if the cluster is not running. */
     public long bootstrapTimeNanos() {
         return bootstrapTimeNanos;
     }
@@ -86,7 +86,7 @@ public final class ClusterState implements Duty {
     @Override
     public void enter(Term entered, Consumer<String> done) {
         term = entered;
-        // What was written before this term is applied here.
+        // A local read suffices: this member has applied all writes of earlier terms.
         load(entered, Op.Range::asSerializable, done);
     }
 
@@ -170,7 +170,8 @@ public final class ClusterState implements Duty {
                         answer.completeExceptionally(
                                 new PlacementException(
                                         PlacementError.TXN_CONFLICT,
-                                        "the leader or the key changed"));
+                                        "bootstrap conflict: the leader changed or the"
+                                                + " cluster is already bootstrapped"));
                     } else {
                         events.accept(new PlacementEvent.ClusterBootstrapped(storeId, regionId));
                         founded(mine, nowNanos, answer);
@@ -180,7 +181,8 @@ public final class ClusterState implements Duty {
     }
 
     /**
-     * The caller may go on when everything runs; if this member steps down first, with the next.
+     * Starts the cluster and then completes the request. If this member steps down first, the
+     * request still succeeds, and the next leader starts the cluster.
      */
     private void founded(Term mine, long atNanos, CompletableFuture<Void> answer) {
         if (term != mine) {
@@ -199,11 +201,13 @@ public final class ClusterState implements Duty {
                 });
     }
 
-    /** The keys may be there or may not: look before anybody is told. */
+    /** Fails a bootstrap with an unknown outcome, and reloads the keys in case it was applied. */
     private void bootstrapUnknown(Term mine, KvException error, CompletableFuture<Void> answer) {
         PlacementException failure =
                 new PlacementException(
-                        PlacementError.STORE, "bootstrap: " + error.getMessage(), error);
+                        PlacementError.STORE,
+                        "failed to bootstrap the cluster: " + error.getMessage(),
+                        error);
         if (term != mine) {
             answer.completeExceptionally(failure);
             return;

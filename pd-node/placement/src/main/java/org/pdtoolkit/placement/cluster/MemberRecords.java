@@ -18,7 +18,7 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * What members write about themselves at their start, and what can be read about any.
+ * Publishes this member's details at startup, and reads the details of any member.
  *
  * <p>Thread: owner.
  */
@@ -51,7 +51,7 @@ public final class MemberRecords {
         this.events = events;
     }
 
-    /** Publishes this member's own records, trying until they are written. */
+    /** Publishes this member's records, retrying until they are written. */
     public void start() {
         due = true;
         tick();
@@ -69,7 +69,7 @@ public final class MemberRecords {
     }
 
     private void write() {
-        // Idempotent, so an unknown outcome is simply tried again.
+        // The write is idempotent, so it is safe to retry after an unknown outcome.
         kv.txn(
                 List.of(),
                 List.of(
@@ -87,11 +87,11 @@ public final class MemberRecords {
                     nextTryNanos = time.monotonicNanos() + RETRY_NANOS;
                     events.accept(
                             new PlacementEvent.StoreRetry(
-                                    "publishing the member's records", error.getMessage()));
+                                    "publishing member details", error.getMessage()));
                 });
     }
 
-    /** Registers this member for the timestamps of its datacentre, or not any more. */
+    /** Returns the put of this member's dc-location, or its deletion if Local TSO is not used. */
     private Op datacentre() {
         Bytes key = keys.dcLocation(memberId);
         return config.localTso() && !config.datacentre().isEmpty()
@@ -99,7 +99,7 @@ public final class MemberRecords {
                 : Op.Delete.of(key);
     }
 
-    /** Reads the records of {@code id} as of one revision. */
+    /** Reads all records of member {@code id} at a single revision. */
     public CompletableFuture<PdLeadership.MemberDetails> details(long id) {
         CompletableFuture<PdLeadership.MemberDetails> answer = new CompletableFuture<>();
         kv.txn(
@@ -115,7 +115,7 @@ public final class MemberRecords {
                         answer.completeExceptionally(
                                 new PlacementException(
                                         PlacementError.STORE,
-                                        "reading member records: " + error.getMessage(),
+                                        "failed to read member details: " + error.getMessage(),
                                         error));
                         return;
                     }

@@ -19,15 +19,18 @@ import org.pdtoolkit.bytes.Bytes;
  * big-endian int32. A value length of -1 is a deletion. The whole is deflated and preceded by its
  * inflated length, because the journal stays in the store's history and counts toward the quota.
  *
- * @param writes value by path; empty deletes
+ * @param writes the new value by path; an empty value deletes the record
  */
 record RecordBatch(Map<String, Optional<Bytes>> writes) {
     static final int WRITES_MAX = 1_024;
 
-    /** Exceeded only by a batch of one record. */
+    /** Size limit of a batch. Only a batch with a single record may exceed it. */
     static final int BYTES_MAX = 512 << 10;
 
-    /** A record is one value, as in PD, and so one Raft entry. Includes its path. */
+    /**
+     * Size limit of a record, including its path. As in PD, a record is a single value and must fit
+     * in one Raft entry.
+     */
     static final int RECORD_BYTES_MAX = 8 << 20;
 
     private static final int DELETED = -1;
@@ -70,7 +73,7 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     }
 
     private static Bytes deflate(byte[] plain) {
-        // Input that cannot be compressed grows by far less than this.
+        // Incompressible input grows by far less than this margin.
         ByteBuffer out = ByteBuffer.allocate(plain.length + plain.length / 8 + 128);
         out.putInt(plain.length);
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -96,7 +99,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
         try {
             inflater.setInput(in);
             if (inflater.inflate(plain) != length || !inflater.finished()) {
-                throw new DataFormatException("the length differs");
+                throw new DataFormatException(
+                        "the inflated length does not match the stored length");
             }
         } finally {
             inflater.end();
@@ -109,9 +113,9 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException the bytes are something else
+     * @throws IllegalArgumentException if the bytes are not a valid batch
      */
     static RecordBatch decode(Bytes encoded) {
         Map<String, Optional<Bytes>> writes = new LinkedHashMap<>();
@@ -125,7 +129,7 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
                         length == DELETED ? Optional.empty() : Optional.of(field(in, length)));
             }
         } catch (BufferUnderflowException | DataFormatException e) {
-            throw new IllegalArgumentException("a batch in the record journal is damaged", e);
+            throw new IllegalArgumentException("a batch in the record journal is corrupt", e);
         }
         return new RecordBatch(writes);
     }

@@ -28,18 +28,17 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * Keeps the records of the cluster during one term: loads them, writes them one change after the
- * other, and lets scheduling follow. Memory shows what is durable and nothing else.
+ * Manages the cluster's records during one term: loads them, persists changes one at a time, and
+ * applies them to the scheduling state. Memory only ever reflects durable writes.
  *
- * <p>When the outcome of a write is unknown, everything is read again before the next change looks
- * at it.
+ * <p>After a write with an unknown outcome, all records are reloaded before the next change runs.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: "regions".
  */
 final class RecordLedger {
     static final int WAITING_MAX = 10_000;
 
-    /** The largest transaction: the largest record, its key and the guard. */
+    /** Size limit of a transaction: the largest record plus its key and the compares. */
     static final int TRANSACTION_BYTES_MAX = RecordBatch.RECORD_BYTES_MAX + (64 << 10);
 
     private final OwnedKv kv;
@@ -53,10 +52,10 @@ final class RecordLedger {
     private Records records = Records.NONE;
     private boolean closed;
 
-    /** A write or a read is under way. */
+    /** Whether a read or write is in flight. */
     private boolean busy;
 
-    /** The outcome of a write is unknown. */
+    /** Whether the outcome of the last write is unknown. */
     private boolean doubtful;
 
     /**
@@ -85,8 +84,8 @@ final class RecordLedger {
     }
 
     /**
-     * Reads all records at the beginning of the term, when all that was written before is applied
-     * here; {@code done} gets null, or why that failed.
+     * Loads all records at the start of the term, when this member has applied all earlier writes.
+     * Calls {@code done} with null on success, or with the error message.
      */
     void load(Consumer<String> done) {
         read(
@@ -111,8 +110,8 @@ final class RecordLedger {
     }
 
     /**
-     * Loads the records. A committed change counts as written, and {@code loaded} does not wait
-     * until the rest of it is applied; only later changes do.
+     * Loads the records, including a committed change that is still in the journal. {@code loaded}
+     * is called without waiting for the journal to be replayed; later changes do wait.
      */
     private void read(Consumer<String> loaded) {
         busy = true;
@@ -169,7 +168,9 @@ final class RecordLedger {
     <T> void change(Function<Scheduling, Change<T>> decision, CompletableFuture<T> answer) {
         if (waiting.size() >= WAITING_MAX) {
             answer.completeExceptionally(
-                    new PlacementException(PlacementError.STORE, "too many changes wait"));
+                    new PlacementException(
+                            PlacementError.STORE,
+                            "too many metadata changes are queued; retry later"));
             return;
         }
         waiting.add(new Waiting<>(decision, answer, true));
@@ -177,9 +178,9 @@ final class RecordLedger {
     }
 
     /**
-     * Ends a read or write.
+     * Finishes a read or write and runs the next change.
      *
-     * @param known whether memory and the store agree
+     * @param known whether memory is known to match the KV store
      */
     private void proceed(boolean known) {
         busy = false;
@@ -246,7 +247,7 @@ final class RecordLedger {
         }
     }
 
-    /** To be called often: settles an unknown outcome. */
+    /** Reloads the records after a write with an unknown outcome. Must be called periodically. */
     void tick() {
         if (doubtful && !busy) {
             busy = true;
@@ -261,7 +262,7 @@ final class RecordLedger {
         }
     }
 
-    /** Ends with the term. */
+    /** Fails all queued changes. Called when the term ends. */
     void close() {
         closed = true;
         List<Waiting<?>> left = List.copyOf(waiting);

@@ -16,22 +16,22 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
- * Passes each record to the readers of its path, and contains their failures: a record on which a
- * reader throws is marked invalid and blocks scheduling, and the other records still load.
+ * Dispatches each record to the readers of its path and isolates their failures. If a reader
+ * throws, the record is marked invalid and blocks scheduling, but the other records still load.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: "regions".
  */
 final class RecordReaders {
     private static final String SOURCE = "records";
 
-    /** A reader that fails on this many single records probably fails on all of them. */
+    /** A reader that fails on this many individual records probably fails on all of them. */
     private static final int FAILURES_MAX = 100;
 
     private final List<RecordReader> readers;
     private final Scheduling scheduling;
     private final Failures failures;
 
-    /** Paths that a reader has failed on. It gets them again with its next change. */
+    /** Paths on which each reader failed. They are retried with the reader's next change. */
     private final Map<RecordReader, Set<String>> unapplied = new HashMap<>();
 
     RecordReaders(List<RecordReader> readers, Scheduling scheduling) {
@@ -40,7 +40,7 @@ final class RecordReaders {
         this.failures = scheduling.cluster().failures();
     }
 
-    /** Returns the keys of all readers. */
+    /** Returns the key ranges of all readers. */
     List<KeyRange> ranges(KeyPath keys) {
         return readers.stream()
                 .flatMap(reader -> reader.paths().stream())
@@ -53,7 +53,7 @@ final class RecordReaders {
                 .toList();
     }
 
-    /** Returns the records that every cluster has and this one lacks. */
+    /** Returns defaults for the required records that are missing. */
     Map<String, Optional<Bytes>> missing(Records records) {
         Map<String, Optional<Bytes>> missing = new TreeMap<>();
         for (RecordReader reader : readers) {
@@ -66,7 +66,7 @@ final class RecordReaders {
         return missing;
     }
 
-    /** Throws what a reader throws that could not load one of these values. */
+    /** Validates the values with their readers, and propagates a reader's exception. */
     void validate(Map<String, Optional<Bytes>> writes) {
         for (RecordReader reader : readers) {
             for (String path : pathsOf(reader, writes.keySet())) {
@@ -75,7 +75,7 @@ final class RecordReaders {
         }
     }
 
-    /** Applies changed records to the state of scheduling. */
+    /** Applies changed records to the scheduling state. */
     void apply(Set<String> changed, Records records) {
         changed.forEach(failures::corrected);
         for (RecordReader reader : readers) {

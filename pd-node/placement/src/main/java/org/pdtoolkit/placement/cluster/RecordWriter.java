@@ -26,13 +26,15 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * the journal in one transaction. A leader that finds the commit key finishes the change; without
  * it, the leader discards the journal.
  *
- * <p>A transaction that timed out may still be applied later. Every transaction therefore requires
+ * <p>A transaction that timed out may still be applied later. Every transaction therefore compares
  * the revision of a fence key, which {@link #fence} changes.
  *
- * <p>Thread: the owner of the cluster. One call at a time; callbacks get null or the failure.
+ * <p>Thread: "regions". One call at a time; callbacks receive null or the failure.
  */
 final class RecordWriter {
-    /** Operations per inner transaction: half of the store's limit, the rest is for the groups. */
+    /**
+     * Operations per nested transaction: half of the store's limit, leaving half for the outer one.
+     */
     private static final int GROUP_SIZE = 64;
 
     private final OwnedKv kv;
@@ -42,9 +44,9 @@ final class RecordWriter {
     private long fenceRevision;
 
     /**
-     * What an interrupted change has left in the store.
+     * The journal left by an interrupted change.
      *
-     * @param batches to be applied; none if the change was not committed
+     * @param batches the batches to apply; empty if the change was not committed
      */
     record Journal(boolean exists, List<Staged> batches) {}
 
@@ -58,9 +60,10 @@ final class RecordWriter {
     }
 
     /**
-     * Reads the fence and the journal.
+     * Reads the fence key and the journal.
      *
-     * @param damaged gets the failure if a batch cannot be decoded; the journal is then discarded
+     * @param damaged receives the exception if a batch cannot be decoded; the journal is then
+     *     discarded
      */
     Journal open(Consumer<RuntimeException> damaged) {
         KeyValue fence = kv.local().get(keys.recordFence());
@@ -88,7 +91,10 @@ final class RecordWriter {
         run(journal.exists() ? applying(journal.batches()) : List.of(), 0, done);
     }
 
-    /** Writes all of a change or, after {@link #recover} at the latest, none of it. */
+    /**
+     * Writes a change atomically. If the write is interrupted, {@link #recover} finishes or
+     * discards it.
+     */
     void write(Map<String, Optional<Bytes>> writes, Consumer<PlacementException> done) {
         List<RecordBatch> batches = RecordBatch.split(writes);
         if (batches.size() == 1) {
@@ -129,7 +135,7 @@ final class RecordWriter {
         return ops;
     }
 
-    /** The store limits how many operations stand side by side, so many go into inner ones. */
+    /** Splits long lists into nested transactions, to stay within the per-transaction op limit. */
     private static List<Op> grouped(List<Op> ops) {
         if (ops.size() <= GROUP_SIZE) {
             return ops;
@@ -153,7 +159,7 @@ final class RecordWriter {
                 List.of(),
                 (result, error) -> {
                     if (error != null) {
-                        String text = "writing the cluster's records: " + error.getMessage();
+                        String text = "failed to persist cluster metadata: " + error.getMessage();
                         done.accept(new PlacementException(PlacementError.STORE, text, error));
                     } else if (!result.succeeded()) {
                         done.accept(steppedDown());
@@ -164,10 +170,10 @@ final class RecordWriter {
     }
 
     /**
-     * Makes sure that no earlier transaction takes effect from now on, and that this member has
-     * applied those that did. {@link #open} must follow.
+     * Rewrites the fence key, so that no earlier transaction can still take effect and this member
+     * has applied those that did. The caller must call {@link #open} afterwards.
      *
-     * @param done gets whether that succeeded
+     * @param done receives whether fencing succeeded
      */
     void fence(Consumer<Boolean> done) {
         kv.txn(
@@ -178,7 +184,7 @@ final class RecordWriter {
                         done.accept(error == null && (result.succeeded() || fenceMoved(result))));
     }
 
-    /** An earlier attempt that timed out may have moved the fence. */
+    /** Returns whether the fence key changed, as after an earlier attempt that timed out. */
     private boolean fenceMoved(OpResult.Txn result) {
         KeyValue fence = ((OpResult.Range) result.responses().get(0)).first();
         return (fence == null ? 0 : fence.modRevision()) != fenceRevision;
@@ -191,6 +197,8 @@ final class RecordWriter {
     }
 
     static PlacementException steppedDown() {
-        return new PlacementException(PlacementError.NOT_LEADER_ANYMORE, "stepped down meanwhile");
+        return new PlacementException(
+                PlacementError.NOT_LEADER_ANYMORE,
+                "this member stepped down as leader during the request");
     }
 }

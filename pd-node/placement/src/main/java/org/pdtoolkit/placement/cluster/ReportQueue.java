@@ -8,55 +8,57 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Region reports on their way from the network to the owner of the cluster, in order. A caller that
- * brings them asks for room before the next one, which bounds them without losing any: all stores
- * report at once to a new leader, and a region lost then would be unknown for a minute.
+ * FIFO queue of region heartbeats from the network threads to the "regions" thread. Producers wait
+ * for capacity before adding more, which bounds the queue without dropping heartbeats. This matters
+ * because all stores send heartbeats at once to a new leader, and a dropped region would stay
+ * unknown for a minute.
  *
- * <p>When the owner has not caught up for a long time, waiting is no answer: stores would fall ever
- * further behind, and splits and new leaders with them. Room is then made by shedding the oldest
- * routine reports, which tell only size and load of a region.
+ * <p>Under sustained overload, backpressure would make stores fall ever further behind, delaying
+ * splits and leader changes. The queue then drops the oldest routine heartbeats, which only update
+ * a region's size and load.
  *
- * <p>Thread: any; the monitor is held for microseconds, while shedding for a millisecond.
+ * <p>Thread: any. The monitor is held for microseconds, or about a millisecond while dropping.
  */
 final class ReportQueue {
     /**
-     * Some ten milliseconds of work. Those who wait go on all at once and bring the rest of it, on
-     * network loops that timestamps pass too: so it must not be much more.
+     * Queue capacity, about 10 ms of work. Keep it small: blocked producers all resume at once to
+     * refill the queue, on network event loops that also serve TSO requests.
      */
     static final int FULL = 4_096;
 
     static final int TAKEN_AT_ONCE_MAX = 512;
 
-    /** Longer than a million reports take, and short beside the minute between two of a region. */
+    /**
+     * How long the queue must stay non-empty to count as overloaded. Longer than processing a
+     * million heartbeats, but well below the one-minute heartbeat interval.
+     */
     static final long OVERLOAD_NANOS = 10_000_000_000L;
 
     private final LongSupplier nanos;
     private final Predicate<Region> routine;
     private final ArrayDeque<Region> waiting = new ArrayDeque<>();
 
-    /** Whether somebody is about to take. */
+    /** Whether a drain is scheduled or running. */
     private boolean announced;
 
-    /** When the owner had caught up last. */
+    /** When the queue last went from drained to non-empty. */
     private long announcedNanos;
 
     private long shed;
 
-    /** Who waits for room. */
+    /** Callbacks of the producers that wait for capacity. */
     private List<Runnable> held = new ArrayList<>();
 
     /**
      * @param nanos a monotonic clock
-     * @param routine whether a report may be shed; asked under overload only
+     * @param routine tests whether a heartbeat may be dropped; only called under overload
      */
     ReportQueue(LongSupplier nanos, Predicate<Region> routine) {
         this.nanos = nanos;
         this.routine = routine;
     }
 
-    /**
-     * @return true when the caller has to see to it that somebody takes
-     */
+    /** Adds a heartbeat. Returns true if the caller must schedule a drain. */
     synchronized boolean add(Region region) {
         waiting.add(region);
         if (announced) {
@@ -67,7 +69,7 @@ final class ReportQueue {
         return true;
     }
 
-    /** Runs {@code next} when there is room for another report: as a rule at once. */
+    /** Runs {@code next} when the queue has capacity, which is usually immediately. */
     void whenRoom(Runnable next) {
         synchronized (this) {
             if (waiting.size() >= FULL && nanos.getAsLong() - announcedNanos >= OVERLOAD_NANOS) {
@@ -81,7 +83,7 @@ final class ReportQueue {
         next.run();
     }
 
-    /** Drops the routine ones of the older half. */
+    /** Drops the routine heartbeats in the older half of the queue. */
     private void shedOldest() {
         ArrayDeque<Region> kept = new ArrayDeque<>();
         for (int i = 0; i < FULL / 2; i++) {
@@ -104,7 +106,9 @@ final class ReportQueue {
         return some;
     }
 
-    /** To be called when what was taken is dealt with; true when there is more to take. */
+    /**
+     * Marks the batch from {@link #take} as processed. Returns true if more heartbeats are queued.
+     */
     synchronized boolean taken() {
         announced = !waiting.isEmpty();
         return announced;
@@ -118,7 +122,7 @@ final class ReportQueue {
         return shed;
     }
 
-    /** Lets those go on who wait for room, if there is enough for many reports. */
+    /** Resumes the waiting producers if the queue is at most half full. */
     void release() {
         List<Runnable> released;
         synchronized (this) {

@@ -33,24 +33,24 @@ import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * Runs scheduling on the PD leader of a bootstrapped cluster: begins with the term, loads what is
- * stored, ends with the term. The regions stay when a term ends: they are what a follower answers
- * from, and what the next term begins with.
+ * Runs scheduling on the PD leader of a bootstrapped cluster, like PD's RaftCluster. Loads the
+ * persisted records when a term starts, and stops when it ends. The region cache outlives the term:
+ * a follower serves reads from it, and the next term starts with it.
  *
- * <p>Thread: the owner "regions", which is not the owner of placement: a storm of heartbeats must
- * not cost the leader its lease. What other threads may call says {@link PdScheduling}.
+ * <p>Thread: "regions", which is separate from the placement owner thread so that a burst of
+ * heartbeats cannot delay lease renewal. {@link PdScheduling} lists what other threads may call.
  */
 public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private static final String HEARTBEAT = "region-heartbeat";
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
     /**
-     * How old what clients are told may be while more reports wait. After each snapshot the index
-     * has to copy what it changes.
+     * Maximum age of the region snapshot served to clients while heartbeats are queued. Snapshots
+     * are not free, because the index is copy-on-write.
      */
     private static final long PUBLISH_NANOS = 20 * NANOS_PER_MILLI;
 
-    /** How long heartbeats wait for regions that are being checked. */
+    /** Time budget per tick for checking regions, during which heartbeats wait. */
     private static final long CHECKING_NANOS = 2 * NANOS_PER_MILLI;
 
     private final Owner owner;
@@ -66,10 +66,10 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private final RegionIndex regions = new RegionIndex();
     private final ReportQueue reports;
 
-    /** The term in which the cluster is to run here; null for none. */
+    /** The term in which the cluster should run on this member, or null. */
     private Term wanted;
 
-    /** Null while the cluster does not run here, as is the other one. */
+    /** Null while the cluster is not running on this member, like {@link #ledger}. */
     private Scheduling scheduling;
 
     private RecordLedger ledger;
@@ -83,11 +83,11 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     private long publishedNanos;
 
     /**
-     * @param owner runs everything here, in order
-     * @param restored done when all regions from earlier runs were handed to {@link #restore}; the
-     *     cluster does not begin before
-     * @param chance decides where any choice is as good as another
-     * @param readers in the order in which they are to read: a later one may count on earlier ones
+     * @param owner executor of the "regions" thread
+     * @param restored completes when all persisted regions have been passed to {@link #restore};
+     *     the cluster does not start earlier
+     * @param chance random generator for breaking ties
+     * @param readers the readers in load order; a reader may depend on earlier ones
      */
     public RunningCluster(
             Owner owner,
@@ -138,7 +138,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     /**
-     * Takes in regions that were known in an earlier run, where nothing newer is known.
+     * Adds regions loaded from region storage, unless newer ones are already cached.
      *
      * <p>Thread: any.
      */
@@ -158,11 +158,11 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     /**
-     * Takes in regions as the leader knows them, unless this member leads.
+     * Applies regions synced from the leader. Does nothing if this member is leader.
      *
      * <p>Thread: any.
      *
-     * @param then runs on "regions" if they were taken in
+     * @param then runs on "regions" if the regions were applied
      */
     public void follow(List<Region> leaders, Runnable then) {
         owner.execute(
@@ -226,7 +226,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         listener.ended();
     }
 
-    /** Does what is due. Owner thread, every 10 ms or so while it runs. */
+    /** Runs periodic work. Called on "regions" about every 10 ms. */
     public void tick() {
         if (ledger != null) {
             ledger.tick();
@@ -340,17 +340,17 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         reports.whenRoom(next);
     }
 
-    /** How many reports came and were not taken in yet. Thread: any. */
+    /** Returns the number of queued region heartbeats. Thread: any. */
     public int reportsWaiting() {
         return reports.waiting();
     }
 
-    /** How many routine reports were dropped under overload. Thread: any. */
+    /** Returns the number of routine heartbeats dropped under overload. Thread: any. */
     public long reportsShed() {
         return reports.shed();
     }
 
-    /** A few at a time, so that questions get their turn in between. */
+    /** Processes one batch of heartbeats, so that queries can run between batches. */
     private void takeReports() {
         List<Region> some = reports.take();
         if (scheduling != null) {
@@ -378,7 +378,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
             }
         }
         listener.handled(heartbeats, time.monotonicNanos() - begin);
-        // The region waits for its next step, and others for the place of an operator.
+        // Do not wait for the next tick: advance operators now and refill freed operator slots.
         scheduling.goOn(nowMillis());
         sendCommands();
     }

@@ -1,5 +1,5 @@
 /**
- * The cluster as such: its id, what its members say of themselves, its bootstrap.
+ * The cluster id, member details, bootstrap, and the running cluster with its persisted records.
  *
  * <p>May import the root packages of placement and kv, {@code placement.election}, {@code
  * placement.keys} and {@code org.pdtoolkit.bytes}. Start with {@link

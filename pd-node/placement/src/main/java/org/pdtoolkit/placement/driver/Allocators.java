@@ -23,9 +23,10 @@ import org.pdtoolkit.placement.tso.local.GlobalAllocator;
 import org.pdtoolkit.placement.tso.local.LocalAllocators;
 
 /**
- * The allocators of global and of local timestamps on this member, and who is asked where.
+ * Holds this member's global and Local TSO allocators, and routes calls between allocators to the
+ * right member.
  *
- * <p>Thread: owner, except what the parts say of themselves.
+ * <p>Thread: owner, unless a component documents otherwise.
  */
 final class Allocators {
     final GlobalAllocator global;
@@ -38,9 +39,9 @@ final class Allocators {
     private final BooleanSupplier serving;
 
     /**
-     * @param window of the global timestamps
-     * @param leaderId the member known as PD leader, 0 for none
-     * @param serving whether this member is PD leader beyond doubt
+     * @param window the window of the global timestamps
+     * @param leaderId supplies the id of the known PD leader, or 0
+     * @param serving supplies whether this member is PD leader and passes the fence check
      */
     Allocators(
             PlacementConfig config,
@@ -72,9 +73,9 @@ final class Allocators {
         this.local = new LocalAllocators(tools, consensus);
     }
 
-    /** Answers an allocator that may be on any member. */
+    /** Handles the registration of a Local TSO allocator, which may run on any member. */
     CompletableFuture<Introduction> introduce(String datacentre) {
-        // Checked when the answer is there: a leader elected since would know nothing of it.
+        // Check leadership on completion: a newer leader would not know of this registration.
         return stillServing(global.introduce(datacentre));
     }
 
@@ -88,7 +89,7 @@ final class Allocators {
                     if (!serving.getAsBoolean()) {
                         throw new PlacementException(
                                 PlacementError.NOT_LEADER_ANYMORE,
-                                "the leader's fence ran out meanwhile");
+                                "leadership expired during the request");
                     }
                     return result;
                 });
@@ -114,7 +115,7 @@ final class Allocators {
                         () ->
                                 failed(
                                         PlacementError.TSO_NOT_AGREED,
-                                        "an allocator's member is unknown"));
+                                        "the member that holds a Local TSO allocator is unknown"));
     }
 
     private Optional<Member> member(long id) {

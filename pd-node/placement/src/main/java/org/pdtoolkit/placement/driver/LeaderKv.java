@@ -10,11 +10,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.Term;
 
-/**
- * The store for callers on any thread, with the failures of placement.
- *
- * <p>Thread: safe.
- */
+/** Thread-safe access to the KV store that converts failures to {@link PlacementException}. */
 final class LeaderKv {
     private final ReplicatedKv kv;
 
@@ -26,7 +22,7 @@ final class LeaderKv {
         return kv.range(range).exceptionallyCompose(LeaderKv::failed);
     }
 
-    /** The transaction inside one that requires the leader's key to be that of {@code term}. */
+    /** Executes {@code txn} nested in a transaction that checks the leader key of {@code term}. */
     CompletableFuture<OpResult.Txn> write(Term term, Op.Txn txn) {
         try {
             kv.requireSpace(txn);
@@ -39,7 +35,8 @@ final class LeaderKv {
                         result -> {
                             if (!result.succeeded()) {
                                 throw new PlacementException(
-                                        PlacementError.NOT_LEADER_ANYMORE, "another member leads");
+                                        PlacementError.NOT_LEADER_ANYMORE,
+                                        "this member is no longer the leader");
                             }
                             return (OpResult.Txn) result.responses().get(0);
                         });

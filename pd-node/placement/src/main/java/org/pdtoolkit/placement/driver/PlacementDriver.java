@@ -44,10 +44,10 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
 /**
  * The placement layer of one member.
  *
- * <p>Thread: what the interfaces offer, {@link #start} and {@link #stop} from any; {@link #tick} on
- * the owner thread. All state changes on the owner thread; what other threads need is published in
- * two volatile references to objects that they only read: the services, and the office while this
- * member is promoted.
+ * <p>Thread: the interface methods, {@link #start} and {@link #stop} may be called from any thread,
+ * {@link #tick} only on the owner thread. All state changes on the owner thread. Other threads read
+ * it through two volatile references: the {@link Services}, and the {@link ServingTerm} while this
+ * member is leader.
  */
 public final class PlacementDriver
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster, PdKv, PdRestore {
@@ -63,13 +63,15 @@ public final class PlacementDriver
     private final LeaderKv leaderKv;
     private final IdPool idPool = new IdPool();
 
-    /** Set before the start. */
+    /** Set before {@link #start}. */
     private volatile long idsToSkip;
 
-    /** Set before the start. */
+    /** Set before {@link #start}. */
     private volatile Duty scheduling = Duty.NONE;
 
-    /** What else the leader has to have ready. Set before the start. */
+    /**
+     * Additional services that must be ready before the leader serves. Set before {@link #start}.
+     */
     private volatile List<Duty> others = List.of();
 
     private boolean stopped;
@@ -77,11 +79,11 @@ public final class PlacementDriver
     /** Null until the cluster id is known. Single writer: the owner. */
     private volatile Services services;
 
-    /** Null while not promoted. Single writer: the owner. */
+    /** Null unless this member is the initialized leader. Single writer: the owner. */
     private volatile ServingTerm servingTerm;
 
     /**
-     * @param peers asks other members about the allocators of datacentres
+     * @param peers client for the Local TSO calls to other members
      */
     public PlacementDriver(
             PlacementConfig config,
@@ -106,16 +108,17 @@ public final class PlacementDriver
     }
 
     /**
-     * Adds what has to run on the leader of a bootstrapped cluster before it serves. Before {@link
-     * #start}; the duty may be called on the owner thread and answer on any.
+     * Sets the service that the leader starts, before serving, if the cluster is bootstrapped. Call
+     * before {@link #start}. The service is called on the owner thread and may complete on any
+     * thread.
      */
     public void runs(Duty whenBootstrapped) {
         scheduling = new DutyElsewhere(whenBootstrapped, owner);
     }
 
     /**
-     * Adds what the leader of any cluster needs before it serves. Before {@link #start}; the duty
-     * may be called on the owner thread and answer on any.
+     * Adds a service that the leader always starts before serving. Call before {@link #start}. The
+     * service is called on the owner thread and may complete on any thread.
      */
     public void requires(Duty always) {
         List<Duty> more = new ArrayList<>(others);
@@ -131,7 +134,7 @@ public final class PlacementDriver
         idsToSkip = ID_MARGIN;
     }
 
-    /** Starts looking for the cluster id, then for a leader. Once. */
+    /** Starts loading the cluster id, followed by leader election. Call only once. */
     public void start() {
         owner.execute(
                 () -> {
@@ -141,7 +144,7 @@ public final class PlacementDriver
                 });
     }
 
-    /** Drives everything that depends on time. Owner thread, every 10 ms or so. */
+    /** Runs periodic work. Called on the owner thread about every 10 ms. */
     public void tick() {
         if (stopped) {
             return;
@@ -154,7 +157,9 @@ public final class PlacementDriver
         }
     }
 
-    /** Steps down, gives the lease back and does nothing more; done when the future is. */
+    /**
+     * Steps down, revokes the lease and stops. The future completes when the driver has stopped.
+     */
     public CompletableFuture<Void> stop() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         owner.execute(
@@ -225,7 +230,8 @@ public final class PlacementDriver
         long timestamp = current.allocate(count);
         if (servingTerm != current) {
             throw new PlacementException(
-                    PlacementError.NOT_LEADER_ANYMORE, "stepped down meanwhile");
+                    PlacementError.NOT_LEADER_ANYMORE,
+                    "this member stepped down as leader during the request");
         }
         return timestamp;
     }
@@ -389,9 +395,11 @@ public final class PlacementDriver
                     if (!successors.electable(target.get())) {
                         return failed(
                                 PlacementError.STORE,
-                                "member " + memberName + " is a learner or does not answer");
+                                "cannot transfer leadership: member "
+                                        + memberName
+                                        + " is a learner or is not responding");
                     }
-                    return current.election.handOver(target.get().id(), "asked for");
+                    return current.election.handOver(target.get().id(), "transfer requested");
                 });
     }
 
@@ -407,9 +415,11 @@ public final class PlacementDriver
                     }
                     Member successor = successors.next();
                     if (successor == null) {
-                        return failed(PlacementError.STORE, "no other member can lead now");
+                        return failed(
+                                PlacementError.STORE,
+                                "cannot resign: no other voting member is responding");
                     }
-                    return current.election.handOver(successor.id(), "asked to resign");
+                    return current.election.handOver(successor.id(), "resignation requested");
                 });
     }
 
@@ -458,7 +468,7 @@ public final class PlacementDriver
                                 : failed(PlacementError.NOT_LEADER, "not leader"));
     }
 
-    /** Runs {@code request} on the owner thread and passes its outcome on. */
+    /** Runs {@code request} on the owner thread and forwards its result. */
     private <T> CompletableFuture<T> onOwner(Function<Services, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         owner.execute(
@@ -466,7 +476,9 @@ public final class PlacementDriver
                     Services current = services;
                     CompletableFuture<T> outcome =
                             current == null || stopped
-                                    ? failed(PlacementError.NOT_LEADER, "not started")
+                                    ? failed(
+                                            PlacementError.NOT_LEADER,
+                                            "this member is starting or shutting down")
                                     : request.apply(current);
                     var unused =
                             outcome.whenComplete(

@@ -14,11 +14,11 @@ import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * Wins elections and gives out timestamps and ids, on data of its own. A member that has done so
- * before it is elected in earnest takes over several times as fast: its code is loaded, linked and
- * partly compiled.
+ * Warms up the JVM by running elections and allocating timestamps and ids against a private
+ * in-memory store. With this code loaded, linked and partly compiled, a member takes over several
+ * times faster in a real election.
  *
- * <p>Thread: one; nothing of it is seen elsewhere.
+ * <p>Thread: single-threaded; shares no state.
  */
 public final class Rehearsal {
     private static final long STEP_NANOS = 10_000_000L;
@@ -31,7 +31,7 @@ public final class Rehearsal {
     private long nowNanos;
 
     /**
-     * @param config of the member that rehearses
+     * @param config the configuration of the real member
      */
     public Rehearsal(PlacementConfig config) {
         TimeSource time =
@@ -58,7 +58,7 @@ public final class Rehearsal {
         driver.start();
     }
 
-    /** Allocators of datacentres would have to be asked, and nobody is there. */
+    /** Returns the configuration with Local TSO disabled, because there are no other members. */
     private static PlacementConfig alone(PlacementConfig config) {
         return new PlacementConfig(
                 config.leaseSeconds(),
@@ -76,9 +76,9 @@ public final class Rehearsal {
     }
 
     /**
-     * Goes from one Raft term to the next: out of office, elected again, serving.
+     * Starts a new Raft term, in which the driver steps down, is re-elected and serves.
      *
-     * @return a timestamp that it gave out, larger than any before
+     * @return the last allocated timestamp, which is larger than all earlier ones
      */
     public long play() {
         stage.term++;
@@ -104,7 +104,7 @@ public final class Rehearsal {
         }
     }
 
-    /** A group of one, which always follows. */
+    /** A single-member Raft group in which this member is always leader. */
     private final class Stage implements Consensus {
         private static final long SELF = 1;
 

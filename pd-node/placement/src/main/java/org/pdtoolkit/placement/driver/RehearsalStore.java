@@ -15,10 +15,10 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * As much of a store as the election of a PD leader needs, in memory, for {@link Rehearsal}. Leases
- * last forever, and watches see nothing: only one member is there.
+ * Minimal in-memory KV store for the elections of {@link Rehearsal}. Leases never expire, and
+ * watches deliver no events, because there is only one member.
  *
- * <p>Thread: one.
+ * <p>Thread: single-threaded.
  */
 final class RehearsalStore implements ReplicatedKv {
     private static final Watch NO_WATCH = () -> {};

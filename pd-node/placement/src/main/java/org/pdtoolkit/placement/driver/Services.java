@@ -29,9 +29,9 @@ import org.pdtoolkit.placement.tso.Suffix;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
- * Everything whose keys contain the cluster id; built once that is known.
+ * The components whose keys contain the cluster id. Created once the id is known.
  *
- * <p>Thread: owner, except what the parts say of themselves.
+ * <p>Thread: owner, unless a component documents otherwise.
  */
 final class Services {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -49,7 +49,7 @@ final class Services {
     private final ClusterTime clusterTime;
     final TimestampWindow timestamps;
 
-    /** The term whose duties are entered; null while not promoted. */
+    /** The current term once all leader services are ready; otherwise null. */
     private Term promoted;
 
     Services(

@@ -8,8 +8,8 @@ import org.pdtoolkit.placement.tso.TimestampOracle;
 import org.pdtoolkit.placement.tso.local.GlobalAllocator;
 
 /**
- * What answers clients during one term of office: immutable, published when this member is promoted
- * and taken back first when it steps down.
+ * Immutable state for serving clients during one leader term. Published when the leader is
+ * initialized, and withdrawn as the first step of stepping down.
  *
  * <p>Thread: any.
  */
@@ -19,17 +19,19 @@ record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fe
         return fence.holds(term);
     }
 
-    /** Allocates and only then makes sure that this term could still give it out (ADR 0002). */
+    /** Allocates timestamps, then checks that the term is still valid (ADR 0002). */
     long allocate(long count) {
         if (!fence.holds(term)) {
-            throw new PlacementException(PlacementError.NOT_LEADER, "outside the leader's fence");
+            throw new PlacementException(
+                    PlacementError.NOT_LEADER,
+                    "cannot confirm leadership: the lease, quorum or disk check failed");
         }
         requireAlone();
         long timestamp = oracle.allocate(count);
         requireAlone();
         if (!fence.holds(term)) {
             throw new PlacementException(
-                    PlacementError.NOT_LEADER_ANYMORE, "the leader's fence ran out meanwhile");
+                    PlacementError.NOT_LEADER_ANYMORE, "leadership expired during the request");
         }
         return timestamp;
     }
@@ -37,7 +39,8 @@ record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fe
     private void requireAlone() {
         if (!global.alone()) {
             throw new PlacementException(
-                    PlacementError.TSO_SHARED, "allocators of datacentres have to be asked");
+                    PlacementError.TSO_SHARED,
+                    "global timestamps must be synchronized with the Local TSO allocators");
         }
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Puts the parts of the placement layer together behind the interfaces of {@link
+ * Assembles the components of the placement layer and implements the interfaces of {@link
  * org.pdtoolkit.placement}.
  *
  * <p>May import everything in placement. Start with {@link

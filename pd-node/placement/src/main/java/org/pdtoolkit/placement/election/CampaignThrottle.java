@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Notices a member that wins the leader key again and again without ever getting to serve, so that
- * another one may try.
+ * Detects that this member repeatedly acquires the leader key but fails to start serving, so that
+ * leadership can be transferred to another member.
  *
- * <p>PD counts every campaign; a cluster that loses its leader three times in five minutes then
- * hands over for no reason. Only campaigns that won and failed count here.
+ * <p>PD counts every campaign, so a cluster that loses its leader three times in five minutes
+ * transfers leadership needlessly. This class counts only campaigns that won and then failed.
  *
  * <p>Thread: owner.
  */
@@ -18,7 +18,7 @@ final class CampaignThrottle {
 
     private final Deque<Long> failuresNanos = new ArrayDeque<>();
 
-    /** Records a failure; true when it was one too many, which also starts a new count. */
+    /** Records a failure. Returns true and resets the count if the limit is reached. */
     boolean failed(long nowNanos) {
         failuresNanos.addLast(nowNanos);
         while (nowNanos - failuresNanos.getFirst() > WINDOW_NANOS) {

@@ -5,13 +5,13 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 
 /**
- * Something the PD leader has to have ready before it serves. All are entered when the leader key
- * is won, and get ready at the same time; none may count on another. Left in reverse order.
+ * A service that must be ready before the PD leader serves. All services start concurrently when
+ * the leader key is acquired, so none may depend on another. They stop in reverse order.
  *
  * <p>Thread: owner.
  */
 public interface Duty {
-    /** Always ready. */
+    /** A service that does nothing and is always ready. */
     Duty NONE =
             new Duty() {
                 @Override
@@ -26,39 +26,43 @@ public interface Duty {
 
                 @Override
                 public void leave() {
-                    // nothing was begun
+                    // Nothing to stop.
                 }
             };
 
-    /** For the log. */
+    /** Returns the name used in log messages. */
     String name();
 
     /**
-     * The key that this duty has to write first in every term; {@code null} for none. A value given
-     * in {@link #firstValue} is written in the transaction that claims the leader key, which spares
-     * the new leader a round through the log.
+     * Returns the key that this service writes at the start of every term, or {@code null}. The
+     * value from {@link #firstValue} is written in the transaction that acquires the leader key,
+     * which saves the new leader a Raft round trip.
      */
     default Bytes firstKey() {
         return null;
     }
 
     /**
-     * What to write there if this member becomes leader now.
+     * Returns the value to write to {@link #firstKey} if this member becomes leader now.
      *
-     * @param stored what is there, {@code null} for nothing; the write depends on it
-     * @return {@code null} to leave it to {@link #enter}; else that finds it {@linkplain
-     *     Term#written in the term}
+     * @param stored the current key-value pair, or {@code null}; the write requires it to be
+     *     unchanged
+     * @return the value, which {@link #enter} then finds in {@link Term#written}, or {@code null}
+     *     to leave the write to {@link #enter}
      */
     default Bytes firstValue(KeyValue stored) {
         return null;
     }
 
     /**
-     * Gets ready for {@code term} and then calls {@code done} once on the owner thread: with {@code
-     * null}, or with the reason why it is not ready. May be left before that.
+     * Starts the service for {@code term}, then calls {@code done} once on the owner thread, with
+     * {@code null} on success or with the error message. {@link #leave} may be called earlier.
      */
     void enter(Term term, Consumer<String> done);
 
-    /** Forgets everything that belongs to the term; also called after a failed or pending enter. */
+    /**
+     * Stops the service and discards its per-term state. Also called if the start failed or is
+     * pending.
+     */
     void leave();
 }

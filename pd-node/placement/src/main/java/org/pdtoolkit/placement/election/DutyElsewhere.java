@@ -4,11 +4,11 @@ import java.util.function.Consumer;
 import org.pdtoolkit.placement.Owner;
 
 /**
- * A duty whose state belongs to another thread: what it answers is brought back to the owner.
+ * Adapts a service that runs on another thread by posting its callback to the owner thread.
  *
  * <p>Thread: owner.
  *
- * @param duty may be called on the owner thread, and answers on any
+ * @param duty the service; is called on the owner thread and may complete on any thread
  */
 public record DutyElsewhere(Duty duty, Owner owner) implements Duty {
     @Override

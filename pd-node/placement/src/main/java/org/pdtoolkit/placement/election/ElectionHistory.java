@@ -19,11 +19,12 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * The last elections of a PD leader, in the store: any member tells them, also after a restart.
+ * Persists the recent PD leader elections in the KV store, so that any member can return them, even
+ * after a restart.
  *
- * <p>Listens to what {@link LeaderElection} reports and passes it on. A new leader writes its
- * record once it serves, so no client waits for it. One that hands over has left the reason for its
- * successor, see {@link LeaderElection#handOver}.
+ * <p>Observes and forwards the events of {@link LeaderElection}. A new leader writes its record
+ * after it starts serving, so clients do not wait for the write. After a leader transfer, the
+ * record includes the reason stored by {@link LeaderElection#handOver}.
  *
  * <p>Thread: owner.
  */
@@ -40,10 +41,10 @@ public final class ElectionHistory implements EventSink {
     private final KeyPath keys;
     private final EventSink next;
 
-    /** The leader before; 0 for none known. */
+    /** Id of the previous leader, or 0 if unknown. */
     private long previous;
 
-    /** What became of it; empty while it leads, as far as this member knows. */
+    /** Why the previous leader lost leadership; empty while it is believed to be leader. */
     private String cause = "";
 
     private long lostNanos;
@@ -77,7 +78,7 @@ public final class ElectionHistory implements EventSink {
         }
     }
 
-    /** Only the first news counts: the key of a leader that is gone is found later. */
+    /** Records the loss of the leader. Keeps the first cause; its stale key is only found later. */
     private void lose(long memberId, String reason) {
         if (cause.isEmpty()) {
             previous = memberId;
@@ -123,7 +124,10 @@ public final class ElectionHistory implements EventSink {
         return Long.toHexString(memberId);
     }
 
-    /** Adds the record, with the reason that the leader before left if it named this member. */
+    /**
+     * Appends the record. Uses the stored transfer reason as its cause if this member was the
+     * target.
+     */
     private void write(long revision, Election record, List<KeyValue> found) {
         List<Op> writes = new ArrayList<>();
         List<KeyValue> records = new ArrayList<>(found);
@@ -143,7 +147,7 @@ public final class ElectionHistory implements EventSink {
         kv.txn(List.of(), writes, List.of(), (result, error) -> {});
     }
 
-    /** The last elections, newest first, as this member's store has them. */
+    /** Returns the recent elections from the local store, newest first. */
     public CompletableFuture<List<Election>> last() {
         CompletableFuture<List<Election>> answer = new CompletableFuture<>();
         kv.range(

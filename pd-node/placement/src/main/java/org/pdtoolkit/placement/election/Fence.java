@@ -4,10 +4,10 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * Tells whether a term of office may still answer (ADR 0002): its lease is valid, a quorum follows
- * this member as leader of the same Raft term, and the disk works.
+ * Checks whether a leader may still serve requests (ADR 0002): its lease is valid, a quorum
+ * acknowledges it as leader of the same Raft term, and its disk is responsive.
  *
- * <p>Thread: any; reads only.
+ * <p>Thread: any; read-only.
  */
 public final class Fence {
     private final Consensus consensus;
@@ -19,11 +19,11 @@ public final class Fence {
     }
 
     /**
-     * Whether no other member can be serving at the instant at which this reads the clock.
+     * Returns true if no other member can be serving at the instant this method reads the clock.
      *
-     * <p>Order matters. The Raft term comes after the quorum deadline: should that one belong to a
-     * later Raft term, and another member have served in between, the term tells. The clock comes
-     * last: a pause before it is then always seen.
+     * <p>The order of reads matters. The Raft term is read after the quorum deadline, to detect a
+     * deadline from a later term, before which another member may have served. The clock is read
+     * last, so that any earlier pause is detected.
      */
     public boolean holds(Term term) {
         long quorumDeadline = consensus.quorumDeadlineNanos();
@@ -33,12 +33,12 @@ public final class Fence {
             return false;
         }
         long now = time.monotonicNanos();
-        // Plain comparison, since MIN_VALUE stands for "never"; the scale wraps after 292 years.
+        // Compare directly, because MIN_VALUE means "expired". The clock wraps after 292 years.
         return now <= quorumDeadline && now <= diskDeadline && now <= leaseDeadline;
     }
 
     /**
-     * Whether this member leads the Raft group and no other member can at the instant of the call.
+     * Returns whether this member is Raft leader and its quorum deadline rules out another leader.
      */
     public boolean leadsRaftAlone() {
         long quorumDeadline = consensus.quorumDeadlineNanos();

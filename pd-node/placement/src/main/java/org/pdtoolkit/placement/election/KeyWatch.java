@@ -10,8 +10,8 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Watches a key, or several, for the owner thread. Nothing arrives after a close, not even what was
- * already on its way.
+ * Watches a key or range and delivers events on the owner thread. No event is delivered after
+ * {@link #close}, even if it was already queued.
  *
  * <p>Thread: owner.
  */
@@ -23,11 +23,11 @@ public final class KeyWatch {
 
     private ReplicatedKv.Watch open = () -> {};
 
-    /** Names the open watch; news of any other is dropped. */
+    /** Identifies the current watch; events of earlier watches are ignored. */
     private long generation;
 
     /**
-     * @param compacted told that the watch is over because its next revision is gone
+     * @param compacted called when the watch ends because its next revision was compacted
      */
     public KeyWatch(
             OwnedKv kv, Bytes key, Consumer<WatchListener.Event> changed, LongConsumer compacted) {
@@ -45,7 +45,7 @@ public final class KeyWatch {
         this.compacted = compacted;
     }
 
-    /** Replaces what is open; {@code fromRevision} 0 is from now on. */
+    /** Opens the watch, closing any previous one. Revision 0 watches only future changes. */
     public void open(long fromRevision) {
         close();
         long mine = generation;

@@ -28,34 +28,34 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * The PD leader loop of one member (ADR 0002).
+ * The PD leader election loop of one member (ADR 0002).
  *
- * <p>Only the Raft leader campaigns, so both leaderships stay on one server. It removes whatever
- * leader key it finds first: another member's fence has run out before this one could be elected,
- * and an own key is left over from an earlier term (ADR 0002).
+ * <p>Only the Raft leader campaigns, so both leaderships stay on one server. It first deletes any
+ * existing leader key. This is safe: another member's fence expired before this member could be
+ * elected, and this member's own key is left over from an earlier term.
  *
- * <p>Thread: owner. Answers carry the attempt they belong to and are dropped when it is over.
+ * <p>Thread: owner. Each callback belongs to an attempt and is ignored once that attempt has ended.
  */
 public final class LeaderElection {
-    /** What the loop does at the moment. */
+    /** State of the election loop. */
     public enum State {
         /** Not started, or stopped. */
         STOPPED,
-        /** Nothing until a pause is over. */
+        /** Waiting before a retry. */
         PAUSING,
         /** Reading the leader key. */
         SEEKING,
-        /** Not Raft leader; watching the key, whichever member holds it. */
+        /** Not Raft leader; watching the leader key. */
         FOLLOWING,
-        /** Removing a key that binds no member. */
+        /** Deleting a stale leader key. */
         CLEARING,
-        /** Claiming the key. */
+        /** Acquiring the leader key. */
         CAMPAIGNING,
-        /** Holds the key; getting the duties ready. */
+        /** Holding the leader key and starting the leader services. */
         ENTERING,
-        /** Serves. */
+        /** Serving as PD leader. */
         LEADING,
-        /** Raft leadership is on its way to another member. */
+        /** Transferring Raft leadership to another member. */
         HANDING_OVER
     }
 
@@ -80,13 +80,13 @@ public final class LeaderElection {
 
     private State state = State.STOPPED;
 
-    /** Grows whenever what is under way is given up; answers of older attempts are dropped. */
+    /** Incremented when an attempt is abandoned; responses to older attempts are ignored. */
     private long attempt;
 
-    /** Raft term in which the request under way was sent. */
+    /** Raft term in which the in-flight request was sent. */
     private long attemptRaftTerm;
 
-    /** The last Raft term in which this member has campaigned before it had won. */
+    /** The last Raft term in which this member campaigned early, while still a Raft candidate. */
     private long candidacy;
 
     private long pauseUntilNanos;
@@ -94,20 +94,20 @@ public final class LeaderElection {
     /** Whether the pause ends early when this member becomes Raft leader. */
     private boolean pauseAsFollower;
 
-    /** Not null exactly while ENTERING or LEADING. */
+    /** Non-null exactly in the states ENTERING and LEADING. */
     private Term term;
 
-    /** Whether this leader is writing down why it will hand over. */
+    /** Whether this leader is persisting the reason for a leader transfer. */
     private boolean parting;
 
-    /** Duties that the present term waits for. */
+    /** Number of leader services that are not yet ready in this term. */
     private int unready;
 
     private Leadership.Keeper keeper;
     private long campaignStartNanos;
     private long diskRespondedNanos;
 
-    /** Single writer: the owner. 0 when no leader is known. */
+    /** Id of the known PD leader, or 0. Single writer: the owner. */
     private volatile long knownLeaderId;
 
     public LeaderElection(
@@ -139,7 +139,7 @@ public final class LeaderElection {
         return state;
     }
 
-    /** Id of the member known as PD leader, this one included once promoted; 0 for none. */
+    /** Returns the id of the known PD leader, or 0. This member counts once it is initialized. */
     public long knownLeaderId() {
         return knownLeaderId;
     }
@@ -150,7 +150,7 @@ public final class LeaderElection {
         }
     }
 
-    /** Steps down, gives the lease back and does nothing more. */
+    /** Steps down, revokes the lease and stops the loop. */
     public void stop() {
         if (term != null) {
             stepDown(StepDownReason.STOPPING);
@@ -161,7 +161,7 @@ public final class LeaderElection {
         state = State.STOPPED;
     }
 
-    /** To be called often: losing the Raft leadership is noticed here. */
+    /** Advances the loop and detects the loss of Raft leadership. Must be called frequently. */
     public void tick() {
         long now = time.monotonicNanos();
         if (standsAnew()) {
@@ -169,7 +169,7 @@ public final class LeaderElection {
         }
         switch (state) {
             case STOPPED, HANDING_OVER -> {
-                // Nothing to do, or the answer under way decides.
+                // Nothing to do until the pending transfer, if any, completes.
             }
             case SEEKING, CLEARING -> answerTick();
             case PAUSING -> pauseTick(now);
@@ -180,9 +180,9 @@ public final class LeaderElection {
     }
 
     /**
-     * While the votes for this member come in, it prepares all that it has to write as PD leader,
-     * so that this follows its first entry at once. If the store has moved on unseen, or another
-     * member wins, nothing is written.
+     * Campaigns early, while this member is still collecting Raft votes, so that its writes as PD
+     * leader directly follow its first log entry. Nothing is written if the local store was stale
+     * or another member wins.
      */
     private boolean standsAnew() {
         long standing = consensus.candidacy();
@@ -203,7 +203,7 @@ public final class LeaderElection {
         }
     }
 
-    // --- seeking and following
+    // --- finding and following the leader
 
     private void seek() {
         attempt++;
@@ -229,7 +229,7 @@ public final class LeaderElection {
                     }
                 };
         if (consensus.leading()) {
-            // Whatever earlier leaders have written is applied here.
+            // The Raft leader has applied all writes of earlier leaders, so read locally.
             kv.readHere(leaderKey, then);
         } else {
             kv.read(leaderKey, then);
@@ -253,10 +253,7 @@ public final class LeaderElection {
         }
     }
 
-    /**
-     * Whether this member is Raft leader beyond doubt, which also means that no other member can be
-     * inside its fence, and able to serve.
-     */
+    /** Returns whether this member is the confirmed Raft leader and its disk is responsive. */
     private boolean mayCampaign() {
         return fence.leadsRaftAlone() && fence.diskResponds();
     }
@@ -280,7 +277,7 @@ public final class LeaderElection {
         follow(0, 0);
     }
 
-    /** A request sent to a dead Raft leader may take its whole timeout: asks the new one. */
+    /** Retries in a new Raft term: a request to a dead leader can hang until its timeout. */
     private void answerTick() {
         if (consensus.term() != attemptRaftTerm) {
             seek();
@@ -291,7 +288,7 @@ public final class LeaderElection {
         if (mayCampaign()) {
             seek();
         } else if (knownLeaderId != 0 && consensus.leaderId() == 0) {
-            // Without a Raft leader no member serves, whatever the key says.
+            // Without a Raft leader no member can serve, even if the leader key still exists.
             loseLeader();
             followNobody();
         } else if (knownLeaderId == 0 && now >= pauseUntilNanos && consensus.leaderId() != 0) {
@@ -357,7 +354,7 @@ public final class LeaderElection {
                 });
     }
 
-    // --- watching the key
+    // --- watching the leader key
 
     private void keyChanged(WatchListener.Event change) {
         KeyValue pair = change.pair();
@@ -371,7 +368,7 @@ public final class LeaderElection {
                 }
             }
             case PUT -> {
-                // A put over an existing key changes nobody's lease: only a new generation counts.
+                // Only the creation of the key means a new leader; an overwrite does not.
                 if (pair.createRevision() == pair.modRevision()) {
                     claimed(holderOf(pair), pair.modRevision());
                 }
@@ -381,10 +378,10 @@ public final class LeaderElection {
 
     private void claimed(long holder, long revision) {
         boolean own = holder == consensus.memberId();
-        // Clients wait here for the successor, and the watch knows it before a read does.
+        // Clients are waiting for the new leader, and the watch reports it sooner than a read.
         boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
         if (state == State.FOLLOWING && own) {
-            seek(); // A claim of an abandoned campaign came through late.
+            seek(); // The write of an abandoned campaign was applied late.
         } else if (state == State.FOLLOWING || (looking && !own)) {
             attempt++;
             follow(holder, revision);
@@ -395,18 +392,18 @@ public final class LeaderElection {
         if (state == State.FOLLOWING) {
             seek();
         } else {
-            // While in office only deletions to come matter; guarded writes notice earlier ones.
+            // A leader only needs future deletions; its conditional writes detect earlier ones.
             watch.open(0);
         }
     }
 
-    // --- campaigning and office
+    // --- campaigning and leading
 
     /**
-     * Removes the key that is there, which binds no member any more, and claims it anew, together
-     * with what the duties have to write first.
+     * Deletes the stale leader key, if any, and acquires the key together with the first writes of
+     * the leader services.
      *
-     * @param raftTerm which this member leads, or in which it asks for votes
+     * @param raftTerm the Raft term in which this member is leader or candidate
      */
     private void campaign(long raftTerm) {
         attempt++;
@@ -435,10 +432,7 @@ public final class LeaderElection {
                 });
     }
 
-    /**
-     * All of it is sent at once: if anything has changed since it was read, it stays, and the claim
-     * fails.
-     */
+    /** Pipelines the delete, lease grant and put. The put fails if a key changed since the read. */
     private void claim(OpResult.Txn found, List<Duty> writing) {
         OwnedKv ballot = kv.asLeaderOf(attemptRaftTerm);
         KeyValue stale = pair(found, 0);
@@ -483,7 +477,7 @@ public final class LeaderElection {
 
     private void campaignLost(String reason) {
         if (attemptRaftTerm == candidacy) {
-            // This member has not won, or had not seen all that was written before.
+            // The early campaign failed: this member lost the Raft election or read stale data.
             seek();
         } else {
             events.accept(new PlacementEvent.CampaignLost(reason));
@@ -496,7 +490,7 @@ public final class LeaderElection {
     }
 
     private void campaignTick() {
-        // In this order: it leads when it does not ask for votes any more.
+        // Read candidacy first: a winner is already leader when its candidacy ends.
         boolean standing = consensus.candidacy() == attemptRaftTerm;
         if (!standing && !(consensus.leading() && consensus.term() == attemptRaftTerm)) {
             seek();
@@ -519,7 +513,7 @@ public final class LeaderElection {
         unready = duties.size();
         for (Duty duty : duties) {
             if (term != won) {
-                return; // One has failed at once.
+                return; // A service failed synchronously and ended the term.
             }
             entered.push(duty);
             duty.enter(won, reason -> ready(won, duty, reason));
@@ -565,7 +559,7 @@ public final class LeaderElection {
         }
     }
 
-    /** Ends {@code of} if it is still the term in office; then looks again who leads. */
+    /** Steps down if {@code of} is still the current term, then resumes the election loop. */
     public void resign(Term of, StepDownReason reason) {
         if (of == null || term != of) {
             return;
@@ -575,19 +569,19 @@ public final class LeaderElection {
         if (reason == StepDownReason.RAFT_LEADERSHIP_LOST) {
             seek();
         } else if (servedNobody && throttle.failed(time.monotonicNanos())) {
-            handOverToAny("promotion keeps failing");
+            handOverToAny("leader initialization failed repeatedly");
         } else {
             pause();
         }
     }
 
-    /** The order is the promise: nothing is answered from the first line on. */
+    /** Ends the term. Stops serving first, so that no request is served during the later steps. */
     private void stepDown(StepDownReason reason) {
         attempt++;
         Term ended = term;
         promotion.close();
         if (reason == StepDownReason.HAND_OVER) {
-            // The successor removes the key. A write of this member would come before the transfer.
+            // Leave the key for the successor to delete: a write now would delay the transfer.
             ended.reset();
         } else {
             leadership.reset(ended);
@@ -601,12 +595,12 @@ public final class LeaderElection {
         events.accept(new PlacementEvent.SteppedDown(reason));
     }
 
-    // --- handing over
+    // --- leader transfer
 
     /**
-     * Moves Raft leadership, and PD leadership with it, to {@code target}. A candidate again if
-     * that fails. Fails with NOT_LEADER when this member is not Raft leader or a transfer is
-     * already under way, STORE when the transfer does not happen.
+     * Transfers Raft leadership, and with it PD leadership, to {@code target}. This member
+     * campaigns again if the transfer fails. Fails with NOT_LEADER if this member is not Raft
+     * leader or a transfer is in progress, and with STORE if the transfer does not happen.
      */
     public CompletableFuture<Void> handOver(long target, String reason) {
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
@@ -621,7 +615,7 @@ public final class LeaderElection {
             handOverNow(target, reason, handedOver);
             return handedOver;
         }
-        // It goes on serving until the note is in the log of its successor.
+        // Keep serving until the reason is committed, so that the successor can read it.
         parting = true;
         kv.txn(
                 term.guard(),
@@ -648,10 +642,11 @@ public final class LeaderElection {
     private static void refuse(CompletableFuture<Void> handedOver) {
         handedOver.completeExceptionally(
                 new PlacementException(
-                        PlacementError.NOT_LEADER, "not leader, or already handing over"));
+                        PlacementError.NOT_LEADER,
+                        "not leader, or a leader transfer is already in progress"));
     }
 
-    /** Stops serving first. */
+    /** Stops serving, then starts the Raft leader transfer. */
     private void handOverNow(long target, String reason, CompletableFuture<Void> handedOver) {
         if (term != null) {
             stepDown(StepDownReason.HAND_OVER);
@@ -683,7 +678,9 @@ public final class LeaderElection {
         } else {
             handedOver.completeExceptionally(
                     new PlacementException(
-                            PlacementError.STORE, "leader transfer: " + error.getMessage(), error));
+                            PlacementError.STORE,
+                            "failed to transfer leadership: " + error.getMessage(),
+                            error));
         }
     }
 
@@ -692,7 +689,7 @@ public final class LeaderElection {
         if (target == null || !consensus.leading()) {
             pause();
         } else {
-            // Its failure is an event already.
+            // A failure is already reported as an event.
             var unused = handOver(target.id(), reason);
         }
     }

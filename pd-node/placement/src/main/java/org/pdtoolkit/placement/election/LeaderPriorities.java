@@ -18,19 +18,18 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Keeps Raft leadership, and PD leadership with it, on the member that operators prefer.
+ * Moves Raft leadership, and with it PD leadership, to the member with the highest leader priority.
  *
- * <p>In PD the preferred member, a follower, asks for the leadership. Here the Raft leader gives
- * it: it can stop serving first, which the fence requires (ADR 0002). It gives only to a started
- * voter that answers and whose priority is strictly higher, and leaves a member alone for a while
- * after a transfer to it failed.
+ * <p>In PD the preferred follower requests the transfer. Here the Raft leader initiates it, because
+ * the leader must stop serving first (ADR 0002). The target must be a started, responsive voter
+ * with a strictly higher priority. After a failed transfer the checks back off.
  *
  * <p>Thread: owner.
  */
 public final class LeaderPriorities {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** Checks that are left out after a failed transfer. */
+    /** Number of checks skipped after a failed transfer. */
     private static final int CHECKS_SKIPPED_AFTER_FAILURE = 10;
 
     private final OwnedKv kv;
@@ -64,7 +63,7 @@ public final class LeaderPriorities {
         this.nextCheckNanos = time.monotonicNanos() + checkNanos;
     }
 
-    /** Looks for a better leader when a check is due and this member leads. */
+    /** Checks for a member with a higher priority, if a check is due and this member is leader. */
     public void tick() {
         long now = time.monotonicNanos();
         if (now < nextCheckNanos || checking) {
@@ -116,8 +115,8 @@ public final class LeaderPriorities {
         if (best == null || bestPriority <= own) {
             return;
         }
-        String reason = "leader priority " + bestPriority + " over " + own;
-        // The derived future has nothing to tell: a failure is an event already.
+        String reason = "leader priority " + bestPriority + " is higher than " + own;
+        // The derived future is unused: a failure is already reported as an event.
         var unused =
                 election.handOver(best.id(), reason)
                         .whenComplete(
@@ -130,7 +129,7 @@ public final class LeaderPriorities {
                                 });
     }
 
-    /** Decimal text, may be negative; 0 if absent or not a number. */
+    /** Parses a priority, a signed decimal string. Returns 0 if it is absent or invalid. */
     public static int parse(KeyValue pair) {
         if (pair == null) {
             return 0;
@@ -138,17 +137,17 @@ public final class LeaderPriorities {
         try {
             return Integer.parseInt(pair.value().toUtf8());
         } catch (NumberFormatException notDecimal) {
-            return 0; // An unreadable priority never stops the loop.
+            return 0; // An invalid priority must not stop the checks.
         }
     }
 
-    /** Writes the priority of a member under {@code term}'s guard. */
+    /** Sets a member's priority, provided that {@code term} still holds the leader key. */
     public CompletableFuture<Void> set(Term term, long memberId, int priority) {
         Bytes text = Bytes.utf8(Integer.toString(priority));
         return write(term, Op.Put.of(keys.leaderPriority(memberId), text));
     }
 
-    /** Removes the priority of a member, which then counts as 0. */
+    /** Deletes a member's priority, which then defaults to 0. */
     public CompletableFuture<Void> delete(Term term, long memberId) {
         return write(term, Op.Delete.of(keys.leaderPriority(memberId)));
     }
@@ -170,13 +169,13 @@ public final class LeaderPriorities {
                         answer.completeExceptionally(
                                 new PlacementException(
                                         PlacementError.STORE,
-                                        "leader priority: " + error.getMessage(),
+                                        "failed to save the leader priority: " + error.getMessage(),
                                         error));
                     } else if (!result.succeeded()) {
                         answer.completeExceptionally(
                                 new PlacementException(
                                         PlacementError.TXN_CONFLICT,
-                                        "the leader or the key changed"));
+                                        "failed to save the leader priority: the leader changed"));
                     } else {
                         answer.complete(null);
                     }

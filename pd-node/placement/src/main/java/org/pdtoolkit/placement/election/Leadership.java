@@ -13,14 +13,15 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * The common tool of the elections by leased key: campaign for a key, keep its lease, give it up.
+ * Lease-based election on a key: campaigns for the key, keeps its lease alive and releases it. Used
+ * by the PD leader and by the Local TSO allocators.
  *
  * <p>Thread: owner.
  */
 public final class Leadership {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Renewals a lease. Two may get lost. */
+    /** Renewals per lease period, which tolerates lost renewals. */
     private static final int RENEWALS_PER_LEASE = 3;
 
     private final OwnedKv kv;
@@ -29,7 +30,7 @@ public final class Leadership {
     private final Bytes value;
     private final long leaseSeconds;
 
-    /** How a campaign ended: with a term, or {@code null} and the reason. */
+    /** Result of a campaign: the new term, or a {@code null} term and the failure reason. */
     public record Outcome(Term term, String reason) {}
 
     public Leadership(OwnedKv kv, TimeSource time, Bytes key, Bytes value, long leaseSeconds) {
@@ -45,31 +46,32 @@ public final class Leadership {
     }
 
     /**
-     * Grants a lease and claims the key with it if it does not exist. A campaign that fails, or is
-     * not wanted any more when the lease is there, leaves no key behind: its lease is revoked.
+     * Grants a lease and creates the key with it, if the key does not exist. The lease is revoked
+     * if the campaign fails or {@code wanted} is false after the grant, so no key is left behind.
      */
     public void campaign(long raftTerm, BooleanSupplier wanted, Consumer<Outcome> then) {
         campaign(raftTerm, List.of(), wanted, then);
     }
 
-    /**
-     * The same under further conditions, which are tested in the transaction that claims the key.
-     */
+    /** Campaigns with additional conditions, which the transaction that creates the key checks. */
     public void campaign(
             long raftTerm,
             List<Compare> conditions,
             BooleanSupplier wanted,
             Consumer<Outcome> then) {
-        // Counted from before the request is sent: the store starts counting later.
+        // Measure the lease from before the request, so that it expires here before it does in the
+        // store.
         long sentNanos = time.monotonicNanos();
         kv.leaseGrant(
                 leaseSeconds,
                 (lease, error) -> {
                     if (error != null) {
-                        then.accept(new Outcome(null, "lease grant: " + error.getMessage()));
+                        then.accept(
+                                new Outcome(
+                                        null, "failed to grant a lease: " + error.getMessage()));
                     } else if (!wanted.getAsBoolean()) {
                         revoke(lease.id());
-                        then.accept(new Outcome(null, "no longer wanted"));
+                        then.accept(new Outcome(null, "the campaign was cancelled"));
                     } else {
                         claim(
                                 kv,
@@ -84,12 +86,12 @@ public final class Leadership {
     }
 
     /**
-     * The same without waiting for the lease: what the Raft leader sends comes into the log in that
-     * order, and a claim without its lease is refused.
+     * Campaigns without waiting for the lease grant. The Raft leader's proposals enter the log in
+     * order, and a put whose lease does not exist is rejected.
      *
-     * @param ballot the store for writes of that Raft term only
-     * @param leaseId one that nobody has used
-     * @param conditions under which {@code firstValues} may be written
+     * @param ballot a view of the store that accepts writes only in {@code raftTerm}
+     * @param leaseId an unused lease id
+     * @param conditions the conditions for writing {@code firstValues}
      */
     void campaignAsRaftLeader(
             OwnedKv ballot,
@@ -99,7 +101,7 @@ public final class Leadership {
             Map<Bytes, Bytes> firstValues,
             Consumer<Outcome> then) {
         long sentNanos = time.monotonicNanos();
-        // Its answer tells nothing that the one to the claim does not.
+        // Ignore the response: if the grant fails, the put fails too.
         ballot.leaseGrant(leaseId, leaseSeconds, (lease, error) -> {});
         long deadlineNanos = deadline(sentNanos, leaseSeconds);
         claim(ballot, raftTerm, conditions, firstValues, leaseId, deadlineNanos, then);
@@ -138,7 +140,8 @@ public final class Leadership {
                                         null));
                         return;
                     }
-                    // Also when the outcome is unknown: without its lease the claim cannot stand.
+                    // Revoke even if the outcome is unknown: that deletes the key if it was
+                    // created.
                     ballot.leaseRevoke(lease, (revoked, failure) -> {});
                     then.accept(new Outcome(null, claimFailure(error)));
                 });
@@ -148,13 +151,15 @@ public final class Leadership {
         return error == null ? "another member holds the leader key" : error.getMessage();
     }
 
-    /** Hears of the renewals of a term that goes on. */
+    /** Listener for the lease renewals of an active term. */
     public interface Renewals {
         /**
-         * @param renewed else there was an error, and the next one may do
-         * @param tookNanos from the request to its answer
-         * @param sinceLastNanos from the request before to this one; 0: it was the first
-         * @param leftNanos of the lease, after the answer
+         * Called when a keep-alive request completes.
+         *
+         * @param renewed false if the request failed; the next one may still succeed
+         * @param tookNanos latency of the request
+         * @param sinceLastNanos time since the previous request, or 0 for the first
+         * @param leftNanos remaining lease time after the response
          */
         void answered(boolean renewed, long tookNanos, long sinceLastNanos, long leftNanos);
     }
@@ -174,8 +179,8 @@ public final class Leadership {
         }
 
         /**
-         * Sends a renewal when one is due, without waiting for the one before: a lost answer must
-         * not cost the lease.
+         * Sends a keep-alive if one is due. Does not wait for the previous response, so that a lost
+         * response cannot make the lease expire.
          */
         public void tick(long nowNanos) {
             if (nowNanos < nextNanos) {
@@ -188,7 +193,7 @@ public final class Leadership {
                     term.lease(),
                     (lease, error) -> {
                         if (error != null) {
-                            // The next renewal may do; the deadline stays where it is.
+                            // Keep the deadline unchanged; the next renewal may succeed.
                             tell(false, nowNanos, sinceLast);
                         } else if (lease.ttl() <= 0) {
                             leaseGone.run();
@@ -208,38 +213,41 @@ public final class Leadership {
         }
     }
 
-    /** Starts keeping {@code term}; {@code leaseGone} runs when the store says it has no lease. */
+    /**
+     * Returns a keep-alive for the lease of {@code term}. {@code leaseGone} runs if the lease no
+     * longer exists.
+     */
     public Keeper keeper(Term term, Runnable leaseGone, Renewals renewals) {
         return new Keeper(term, leaseGone, renewals);
     }
 
     /**
-     * Keeps {@code term} from a member that need not lead the Raft group, see {@link
-     * LeaseReplacer}.
+     * Returns a {@link LeaseReplacer}, which keeps {@code term} alive on a member that need not be
+     * Raft leader.
      */
     public LeaseReplacer replacer(Term term, Runnable keyGone) {
         return new LeaseReplacer(kv, time, key, value, leaseSeconds, term, keyGone);
     }
 
     /**
-     * Ends a term that is kept by a {@link LeaseReplacer}: its fence closes at once, then its key
-     * is deleted, whatever lease a replacement under way may hang it on.
+     * Ends a term kept alive by a {@link LeaseReplacer}. Invalidates the term immediately, then
+     * deletes the key, because an in-flight replacement may attach the key to another lease.
      */
     public void release(Term term) {
         term.reset();
-        // Nothing hangs on the answer: a key that stays goes with its lease.
+        // Ignore the response: if the delete fails, the key expires with its lease.
         kv.txn(term.guard(), List.of(Op.Delete.of(key)), List.of(), (result, error) -> {});
     }
 
-    /** Ends a term: its fence closes at once, its key goes with the lease. */
+    /** Ends a term: invalidates it immediately and revokes its lease, which deletes the key. */
     public void reset(Term term) {
         term.reset();
         revoke(term.lease());
     }
 
     private void revoke(long lease) {
-        // Nothing hangs on the answer: a lease that is not revoked runs out, and its key, should it
-        // still be seen by then, is removed as stale.
+        // Ignore the response: if the revoke fails, the lease expires, or the next leader deletes
+        // the key as stale.
         kv.leaseRevoke(lease, (revoked, error) -> {});
     }
 
@@ -247,7 +255,10 @@ public final class Leadership {
         return sentNanos + Math.min(ttlSeconds, leaseSeconds) * NANOS_PER_SECOND;
     }
 
-    /** Whether {@code branch}, a read of the leader key, shows that {@code term} still holds it. */
+    /**
+     * Returns whether {@code branch}, a read of the leader key, shows that {@code term} holds the
+     * key.
+     */
     public static boolean holds(Term term, OpResult branch) {
         return branch instanceof OpResult.Range read
                 && read.first() != null

@@ -12,18 +12,18 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * Keeps a leased key from any member. Only the Raft leader can renew a lease, so the key is hung on
- * a new one again and again; the old ones run out with nothing on them.
+ * Keeps a leased key alive from any member. Only the Raft leader can renew a lease, so this class
+ * periodically attaches the key to a new lease and lets the old, empty lease expire.
  *
- * <p>A replacement requires the lease that it replaces. So one that takes effect late, after its
- * caller gave up, can never hang the key back on a lease that is about to run out.
+ * <p>Each replacement compares the key's current lease. A replacement that is applied after its
+ * timeout therefore cannot move the key back to a lease that is about to expire.
  *
  * <p>Thread: owner.
  */
 public final class LeaseReplacer {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Replacements a lease. Two may get lost. */
+    /** Replacements per lease period, which tolerates lost replacements. */
     private static final int REPLACEMENTS_PER_LEASE = 3;
 
     private final OwnedKv kv;
@@ -57,7 +57,7 @@ public final class LeaseReplacer {
         return leaseSeconds * NANOS_PER_SECOND / REPLACEMENTS_PER_LEASE;
     }
 
-    /** Replaces the lease when that is due, without waiting for the time before. */
+    /** Replaces the lease if due, without waiting for the previous replacement. */
     public void tick(long nowNanos) {
         if (nowNanos >= nextNanos) {
             nextNanos = nowNanos + intervalNanos();
@@ -66,12 +66,13 @@ public final class LeaseReplacer {
     }
 
     private void replace() {
-        // Counted from before the request is sent: the store starts counting later.
+        // Measure the lease from before the request, so that it expires here before it does in the
+        // store.
         long sentNanos = time.monotonicNanos();
         kv.leaseGrant(
                 leaseSeconds,
                 (lease, error) -> {
-                    // The next replacement may do; the deadline stays where it is.
+                    // On error keep the deadline unchanged; the next replacement may succeed.
                     if (error == null) {
                         moveTo(lease, sentNanos);
                     }
@@ -100,7 +101,7 @@ public final class LeaseReplacer {
                         long seconds = Math.min(lease.ttl(), leaseSeconds);
                         term.renew(sentNanos + seconds * NANOS_PER_SECOND);
                     } else if (Leadership.holds(term, result.responses().get(0))) {
-                        // A replacement whose answer got lost came first.
+                        // An earlier replacement succeeded, but its response was lost.
                         KeyValue found = ((OpResult.Range) result.responses().get(0)).first();
                         term.movedTo(found.lease());
                         nextNanos = time.monotonicNanos();

@@ -18,9 +18,9 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * The replicated store as seen from the owner thread: every answer arrives there.
+ * Wraps the replicated KV store so that all callbacks run on the owner thread.
  *
- * <p>An answer is (result, {@code null}) or ({@code null}, error). Thread: call on the owner.
+ * <p>A callback receives (result, {@code null}) or ({@code null}, error). Thread: owner.
  */
 public final class OwnedKv {
     private final ReplicatedKv kv;
@@ -36,15 +36,15 @@ public final class OwnedKv {
         return new OwnedKv(kv.asLeaderOf(term), owner);
     }
 
-    /** Reads one key, linearizable. */
+    /** Reads one key with a linearizable read. */
     public void read(Bytes key, BiConsumer<OpResult.Range, KvException> then) {
         deliver(kv.range(Op.Range.of(key)), then);
     }
 
     /**
-     * Reads one key as this member has it. As good as {@link #read} where everything that matters
-     * is known to be applied here: when this member has just become Raft leader, or behind a write
-     * of its own that keeps others from writing.
+     * Reads one key from the local store. Equivalent to {@link #read} if all relevant writes are
+     * known to be applied locally: just after this member became Raft leader, or after its own
+     * write that excludes other writers.
      */
     public void readHere(Bytes key, BiConsumer<OpResult.Range, KvException> then) {
         deliver(kv.range(Op.Range.of(key).asSerializable()), then);
@@ -69,7 +69,7 @@ public final class OwnedKv {
         deliver(kv.txn(txn), then);
     }
 
-    /** If every compare holds then {@code success}, else {@code failure}. */
+    /** Executes {@code success} if every compare is true, otherwise {@code failure}. */
     public void txn(
             List<Compare> compares,
             List<Op> success,
@@ -95,7 +95,7 @@ public final class OwnedKv {
         deliver(kv.leaseGrant(0, seconds), then);
     }
 
-    /** The same with an id that nobody has used, so that it can be used before the answer. */
+    /** Grants a lease with a given unused id, so that the caller can use it before the response. */
     public void leaseGrant(
             long id, long seconds, BiConsumer<ReplicatedKv.Lease, KvException> then) {
         deliver(kv.leaseGrant(id, seconds), then);
@@ -109,7 +109,9 @@ public final class OwnedKv {
         deliver(kv.leaseRevoke(lease), then);
     }
 
-    /** Opens a watch whose calls arrive on the owner thread; late ones may follow a cancel. */
+    /**
+     * Opens a watch whose callbacks run on the owner thread. Callbacks may still follow a cancel.
+     */
     public ReplicatedKv.Watch watch(WatchRequest request, WatchListener listener) {
         return kv.watch(
                 request,
@@ -126,9 +128,9 @@ public final class OwnedKv {
                 });
     }
 
-    /** Hands the outcome of {@code call} to {@code then} on the owner thread. */
+    /** Passes the result of {@code call} to {@code then} on the owner thread. */
     public <T> void deliver(CompletableFuture<T> call, BiConsumer<T, KvException> then) {
-        // The derived future only carries what "then" throws, and that surfaces on the owner.
+        // The derived future is unused: an exception from "then" surfaces on the owner thread.
         var unused =
                 call.whenComplete(
                         (result, failure) ->
@@ -144,7 +146,7 @@ public final class OwnedKv {
                 return refusal;
             }
         }
-        // Outside the contract of the store: the outcome has to count as unknown.
+        // The store should only fail with KvException, so treat the outcome as unknown.
         return new KvException(KvError.STOPPED, failure.toString());
     }
 }

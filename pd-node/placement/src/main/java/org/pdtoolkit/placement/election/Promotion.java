@@ -1,6 +1,9 @@
 package org.pdtoolkit.placement.election;
 
-/** Opens and closes the answering of clients: last in, first out. Thread: owner. */
+/**
+ * Starts and stops serving clients. Opened after all leader services have started, and closed
+ * before they stop. Thread: owner.
+ */
 public interface Promotion {
     void open(Term term);
 

@@ -4,9 +4,9 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Whom leadership may be handed to.
+ * Selects the target of a leader transfer.
  *
- * <p>Thread: any; reads only.
+ * <p>Thread: any; read-only.
  */
 public final class Successors {
     private final Consensus consensus;
@@ -15,14 +15,14 @@ public final class Successors {
         this.consensus = consensus;
     }
 
-    /** Whether a member can lead: a voter that has started and answers. */
+    /** Returns whether a member can become leader: a voter that has started and is responsive. */
     public boolean electable(Member member) {
         return !member.learner()
                 && !member.name().isEmpty()
                 && consensus.recentlyActive(member.id());
     }
 
-    /** The member to hand over to when anyone will do: the next that can by id, or null. */
+    /** Returns the next electable member in id order, wrapping around, or null if there is none. */
     public Member next() {
         long self = consensus.memberId();
         Member first = null;

@@ -6,9 +6,9 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 
 /**
- * One term of office as PD leader: from winning the leader key until stepping down. Never reused.
+ * One term as PD leader, from acquiring the leader key until stepping down. Never reused.
  *
- * <p>Thread: the owner renews, anyone reads.
+ * <p>Thread: the owner thread renews the term; any thread may read it.
  */
 public final class Term {
     private final Bytes leaderKey;
@@ -16,13 +16,15 @@ public final class Term {
     private final long revision;
     private final List<Compare> guard;
 
-    /** By key, what was written with the leader key. */
+    /** The values written in the same transaction as the leader key, by key. */
     private final Map<Bytes, Bytes> written;
 
-    /** What the leader key hangs on. Single writer: the owner. */
+    /** The lease attached to the leader key. Single writer: the owner. */
     private volatile long lease;
 
-    /** Only moves forward, {@link Long#MIN_VALUE} once reset. Single writer: the owner. */
+    /**
+     * Only increases, until a reset sets it to {@link Long#MIN_VALUE}. Single writer: the owner.
+     */
     private volatile long leaseDeadlineNanos;
 
     Term(
@@ -39,8 +41,8 @@ public final class Term {
         this.revision = revision;
         this.leaseDeadlineNanos = leaseDeadlineNanos;
         this.written = Map.copyOf(written);
-        // The value is PD's guard. It is the same in every term of this member, so alone
-        // it would let a delayed write of an earlier term through; the create revision does not.
+        // PD compares only the value, which is the same in every term of a member. Comparing the
+        // create revision too rejects a delayed write from an earlier term.
         this.guard =
                 List.of(
                         Compare.valueEquals(leaderKey, memberValue),
@@ -51,7 +53,7 @@ public final class Term {
         return leaderKey;
     }
 
-    /** Raft term in which this member led the group when it campaigned. */
+    /** Returns the Raft term in which this member campaigned. */
     public long raftTerm() {
         return raftTerm;
     }
@@ -60,19 +62,19 @@ public final class Term {
         return lease;
     }
 
-    /** Create revision of the leader key; names this term. */
+    /** Returns the create revision of the leader key, which identifies this term. */
     public long revision() {
         return revision;
     }
 
-    /** What every write of this term has to require. */
+    /** Returns the compares that every write in this term must include. */
     public List<Compare> guard() {
         return guard;
     }
 
     /**
-     * What was written to {@code key} in the transaction that claimed the leader key, so at {@link
-     * #revision}; {@code null} for nothing.
+     * Returns the value written to {@code key} together with the leader key, at {@link #revision},
+     * or {@code null} if there is none.
      */
     public Bytes written(Bytes key) {
         return written.get(key);
@@ -82,7 +84,7 @@ public final class Term {
         return leaseDeadlineNanos;
     }
 
-    /** The leader key hangs on another lease now. */
+    /** Records that the leader key is now attached to another lease. */
     void movedTo(long newLease) {
         lease = newLease;
     }

@@ -1,10 +1,10 @@
 /**
- * Who leads: the leader key with its lease, the fence around every answer, the loop that campaigns
- * and steps down, and the priorities of the members.
+ * PD leader election: the leader key and its lease, the fence that is checked before serving a
+ * request, the election loop, and leader priorities.
  *
  * <p>May import the root packages of placement and kv, {@code placement.keys} and {@code
- * org.pdtoolkit.bytes}. Knows nothing of timestamps, ids or the cluster: they are {@link
- * org.pdtoolkit.placement.election.Duty duties}. Start with {@link
- * org.pdtoolkit.placement.election.LeaderElection}; the argument why it is safe is ADR 0002.
+ * org.pdtoolkit.bytes}. Timestamps, ids and the cluster plug in through {@link
+ * org.pdtoolkit.placement.election.Duty}. Start with {@link
+ * org.pdtoolkit.placement.election.LeaderElection}; ADR 0002 has the safety argument.
  */
 package org.pdtoolkit.placement.election;

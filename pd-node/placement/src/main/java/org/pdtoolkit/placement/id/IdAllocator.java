@@ -25,12 +25,12 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 
 /**
- * Gives out ids from a window that is reserved in the store first.
+ * Allocates ids from a window that is first reserved in the KV store.
  *
- * <p>The stored value is the last id reserved. A new term reserves a fresh window before it serves,
- * so ids of two terms never meet; up to a window of ids is skipped then. Windows of one term follow
- * each other without a gap, so a batch may span them. When {@link IdPool} sees an id beyond the
- * window, the window is moved past it at once, so that the next leader starts above it too.
+ * <p>The stored value is the last reserved id. A new term reserves a new window before serving, so
+ * the ids of two terms never overlap; this skips up to one window of ids. Windows within a term are
+ * contiguous, so a batch may span them. When {@link IdPool} observes an id beyond the window, the
+ * window is moved past that id immediately, so that the next leader starts above it too.
  *
  * <p>Thread: owner.
  */
@@ -38,7 +38,7 @@ public final class IdAllocator implements Duty {
     /** Ids reserved at a time. */
     static final long WINDOW = 1_000;
 
-    /** Requests that may wait for a window. */
+    /** Maximum number of requests waiting for a window. */
     static final int WAITING_MAX = 10_000;
 
     private static final int TRIES_MAX = 3;
@@ -55,7 +55,7 @@ public final class IdAllocator implements Duty {
     /** Ids that the next term skips. */
     private long margin;
 
-    /** Whether this term has a known reason for ids beyond its window, or has logged them. */
+    /** Whether ids beyond the window are expected in this term, or have already been logged. */
     private boolean overtakingKnown;
 
     /** Mod revision of the stored value; 0 while absent. */
@@ -64,12 +64,12 @@ public final class IdAllocator implements Duty {
     private boolean reserving;
 
     /**
-     * @param count 0 only waits until the window has passed all ids in use
+     * @param count number of ids; 0 only waits until the window has passed all ids in use
      */
     private record Request(long count, CompletableFuture<Long> answer) {}
 
     /**
-     * @param resign ends a term whose guarded write found another one in office
+     * @param resign ends the term when a conditional write finds that the leader has changed
      */
     public IdAllocator(
             OwnedKv kv,
@@ -147,7 +147,7 @@ public final class IdAllocator implements Duty {
         margin = count;
     }
 
-    /** Extends the window past observed ids, and ahead of callers that cannot wait. */
+    /** Extends the window past observed ids, and reserves ahead for callers that cannot wait. */
     public void tick() {
         if (!reserving && pool.needsHeadroom()) {
             reserveFor(WINDOW / 2);
@@ -172,14 +172,17 @@ public final class IdAllocator implements Duty {
         term = null;
         pool.close();
         reserving = false;
-        failAll(new PlacementException(PlacementError.NOT_LEADER_ANYMORE, "stepped down"));
+        failAll(
+                new PlacementException(
+                        PlacementError.NOT_LEADER_ANYMORE,
+                        "this member stepped down as leader during the request"));
     }
 
     /**
-     * Gives out {@code count} consecutive ids.
+     * Allocates {@code count} consecutive ids.
      *
-     * @param count 0 counts as 1
-     * @return the last of them, never 0. Fails with NOT_LEADER, NOT_LEADER_ANYMORE, ID_EXHAUSTED,
+     * @param count the number of ids; 0 is treated as 1
+     * @return the last id, never 0. Fails with NOT_LEADER, NOT_LEADER_ANYMORE, ID_EXHAUSTED,
      *     TXN_CONFLICT or STORE
      */
     public CompletableFuture<Long> allocate(int count) {
@@ -192,10 +195,7 @@ public final class IdAllocator implements Duty {
         return request.answer();
     }
 
-    /**
-     * Uses up all ids up to {@code last}, whichever member may have them. Fails as {@link
-     * #allocate}.
-     */
+    /** Marks all ids up to {@code last} as used, durably. Fails like {@link #allocate}. */
     public CompletableFuture<Void> lift(long last) {
         if (term == null || last < 0 || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.failedFuture(refusal(last < 0 ? -1 : 0));
@@ -213,8 +213,10 @@ public final class IdAllocator implements Duty {
             return new PlacementException(PlacementError.NOT_LEADER, "not leader");
         }
         return count < 0
-                ? new PlacementException(PlacementError.ID_EXHAUSTED, "count " + count)
-                : new PlacementException(PlacementError.STORE, "too many requests for ids wait");
+                ? new PlacementException(
+                        PlacementError.ID_EXHAUSTED, "id or id count is out of range: " + count)
+                : new PlacementException(
+                        PlacementError.STORE, "too many id requests are queued; retry later");
     }
 
     private void serve() {
@@ -263,7 +265,7 @@ public final class IdAllocator implements Duty {
                 });
     }
 
-    /** Reserves {@code count} more ids; an unknown outcome is settled by trying again. */
+    /** Reserves {@code count} more ids, retrying if the outcome is unknown. */
     private void write(long count, int tries, Consumer<PlacementException> done) {
         long reserved = pool.reserved();
         long newReserved = reserved + count;
@@ -301,11 +303,16 @@ public final class IdAllocator implements Duty {
         } else {
             done.accept(
                     new PlacementException(
-                            PlacementError.STORE, "reserving ids: " + error.getMessage(), error));
+                            PlacementError.STORE,
+                            "failed to reserve ids: " + error.getMessage(),
+                            error));
         }
     }
 
-    /** As for the timestamp window: under this term only this term can have written a later end. */
+    /**
+     * Handles a failed compare. If this term still holds the leader key, a larger stored value must
+     * come from its own earlier write, and is adopted. Otherwise the leader resigns.
+     */
     private void resolveConflict(
             Term mine, OpResult.Txn result, Consumer<PlacementException> done) {
         KeyValue stored = ((OpResult.Range) result.responses().get(1)).first();
@@ -320,7 +327,8 @@ public final class IdAllocator implements Duty {
         } else {
             done.accept(
                     new PlacementException(
-                            PlacementError.TXN_CONFLICT, "the leader or the stored id changed"));
+                            PlacementError.TXN_CONFLICT,
+                            "failed to reserve ids: the leader or the stored id changed"));
             resign.accept(mine, StepDownReason.LEADER_KEY_LOST);
         }
     }
@@ -332,7 +340,7 @@ public final class IdAllocator implements Duty {
     }
 
     private void failAll(PlacementException failure) {
-        // Emptied first: a caller that hears of the failure may ask again at once.
+        // Clear the queue first: a failure callback may allocate again immediately.
         List<Request> failed = List.copyOf(waiting);
         waiting.clear();
         failed.forEach(request -> request.answer().completeExceptionally(failure));

@@ -11,12 +11,15 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
  */
 public final class IdPool implements PeerIds {
     /**
-     * The highest id accepted from outside. One corrupt report must not use up the id space, so
-     * 2^60 ids always remain.
+     * The highest externally observed id that is accepted. One corrupt heartbeat must not exhaust
+     * the id space, so 2^60 ids always remain.
      */
     static final long OBSERVED_MAX = 0xf000_0000_0000_0000L;
 
-    /** The highest id allocated or seen. It outlives terms and never falls. Written under this. */
+    /**
+     * The highest id allocated or observed. Outlives terms and never decreases. Writes hold the
+     * monitor.
+     */
     private volatile long highest;
 
     /** The last id of the reserved window. Guarded by this, as are the next two. */

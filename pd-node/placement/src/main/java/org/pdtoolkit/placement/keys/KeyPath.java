@@ -9,44 +9,44 @@ import org.pdtoolkit.placement.Records;
  * <p>Thread: safe, immutable.
  */
 public final class KeyPath {
-    /** u64 big endian; decides the prefix of all other keys. */
+    /** Key of the cluster id, a big-endian u64. The id is part of the prefix of all other keys. */
     public static final Bytes CLUSTER_ID = Bytes.utf8("/pd/cluster_id");
 
     private final String root;
 
     /**
-     * @param clusterId unsigned
+     * @param clusterId the unsigned cluster id
      */
     public KeyPath(long clusterId) {
         root = "/pd/" + Long.toUnsignedString(clusterId) + '/';
     }
 
-    /** The key of a path below {@code /pd/<cluster id>/}. */
+    /** Returns the key for a path below {@code /pd/<cluster id>/}. */
     public Bytes of(String path) {
         return Bytes.utf8(root + path);
     }
 
-    /** The path of a key of this cluster. */
+    /** Returns the key without the prefix {@code /pd/<cluster id>/}. */
     public String path(Bytes key) {
         return key.toUtf8().substring(root.length());
     }
 
-    /** pdpb.Member of the PD leader; hangs on its lease. */
+    /** Returns the leader key. It holds the leader's pdpb.Member and is attached to its lease. */
     public Bytes leader() {
         return of("leader");
     }
 
-    /** u64: unix nanoseconds, end of the timestamp window. */
+    /** Returns the key for the end of the timestamp window, a u64 in Unix nanoseconds. */
     public Bytes timestamp() {
         return of("timestamp");
     }
 
-    /** u64: last id of the reserved window. */
+    /** Returns the key for the last reserved id, a u64. */
     public Bytes allocId() {
         return of("alloc_id");
     }
 
-    /** Prefix of everything under the members. */
+    /** Returns the prefix of the per-member keys. */
     public Bytes members() {
         return of("member/");
     }
@@ -63,27 +63,29 @@ public final class KeyPath {
         return member(memberId, "binary_version");
     }
 
-    /** Decimal text. */
+    /** Returns the key for a member's leader priority, a decimal string. */
     public Bytes leaderPriority(long memberId) {
         return member(memberId, "leader_priority");
     }
 
-    /** Prefix: the datacentre of each member that serves local timestamps, by member id. */
+    /** Returns the prefix of the dc-location keys, one per member with Local TSO enabled. */
     public Bytes dcLocations() {
         return of("dc-location/");
     }
 
-    /** Name of the datacentre. */
+    /** Returns the key for the name of a member's datacentre. */
     public Bytes dcLocation(long memberId) {
         return of("dc-location/" + Long.toUnsignedString(memberId));
     }
 
-    /** Prefix of all below that belongs to local timestamps. */
+    /** Returns the common prefix of the Local TSO suffix and allocator keys. */
     public Bytes localTso() {
         return of("lt");
     }
 
-    /** Prefix: decimal suffix of each datacentre; never deleted. */
+    /**
+     * Returns the prefix of the keys for each datacentre's decimal suffix. They are never deleted.
+     */
     public Bytes suffixes() {
         return of("lts/");
     }
@@ -92,22 +94,24 @@ public final class KeyPath {
         return of("lts/" + dc);
     }
 
-    /** pdpb.Member of the member that serves a datacentre's timestamps; hangs on its lease. */
+    /** Returns the leader key of a Local TSO allocator. It holds a pdpb.Member and has a lease. */
     public Bytes allocator(String dc) {
         return of("lta/" + dc);
     }
 
-    /** u64: unix nanoseconds, end of the datacentre's timestamp window. */
+    /**
+     * Returns the key for the end of a datacentre's timestamp window, a u64 in Unix nanoseconds.
+     */
     public Bytes allocatorTimestamp(String dc) {
         return of("lta/" + dc + "/timestamp");
     }
 
-    /** Decimal id of the member that alone may campaign next; hangs on a lease. */
+    /** Returns the leased key for the decimal id of the only member that may campaign next. */
     public Bytes nextAllocator(String dc) {
         return of("lta/" + dc + "/next-leader");
     }
 
-    /** Prefix: the last elections of a PD leader, by the revision of the leader key. */
+    /** Returns the prefix of the election records, which are keyed by the leader key's revision. */
     public Bytes elections() {
         return of("elections/");
     }
@@ -116,37 +120,42 @@ public final class KeyPath {
         return of(String.format("elections/%020d", leaderRevision));
     }
 
-    /** Whom the last leader handed over to, and why; behind all elections. */
+    /**
+     * Returns the key for the target and reason of a leader transfer. It sorts after all elections.
+     */
     public Bytes handOver() {
         return of("elections/order");
     }
 
-    /** metapb.Cluster; its existence means bootstrapped. */
+    /** Returns the key of the metapb.Cluster, which exists once the cluster is bootstrapped. */
     public Bytes cluster() {
         return of(Records.CLUSTER);
     }
 
-    /** u64: unix nanoseconds. */
+    /** Returns the key for the bootstrap time, a u64 in Unix nanoseconds. */
     public Bytes bootstrapTime() {
         return of("raft/status/raft_bootstrap_time");
     }
 
-    /** metapb.Store. */
+    /** Returns the key of a metapb.Store. */
     public Bytes store(long storeId) {
         return of(Records.store(storeId));
     }
 
-    /** metapb.Region. */
+    /** Returns the key of a metapb.Region. */
     public Bytes region(long regionId) {
         return of("raft/r/" + Records.padded(regionId));
     }
 
-    /** Empty; its mod revision changes after each write of records whose outcome is unknown. */
+    /**
+     * Returns the fence key, an empty key that is rewritten after each record write with an unknown
+     * outcome.
+     */
     public Bytes recordFence() {
         return of("record_writer/fence");
     }
 
-    /** Prefix: a change of records that is too large for one transaction, while it is written. */
+    /** Returns the prefix of the journal, which stages a change too large for one transaction. */
     public Bytes journal() {
         return of("record_writer/journal/");
     }
@@ -155,7 +164,7 @@ public final class KeyPath {
         return of("record_writer/journal/" + Records.padded(number));
     }
 
-    /** Empty; exists once all batches are in the journal. */
+    /** Returns the commit key, an empty key that exists once all batches are in the journal. */
     public Bytes journalCommit() {
         return of("record_writer/journal/commit");
     }

@@ -7,22 +7,22 @@ import org.pdtoolkit.placement.election.KeyWatch;
 import org.pdtoolkit.placement.election.OwnedKv;
 
 /**
- * Watches the leader extend the timestamp window and so knows, on this member's monotonic clock,
- * what time it is for the cluster. A new leader whose wall clock is far ahead of that goes on from
- * the cluster's time instead of dragging the timestamps along.
+ * Estimates the cluster time (the leader's TSO clock) by watching the leader extend the timestamp
+ * window and tracking it on the local monotonic clock. A new leader whose wall clock is far ahead
+ * of this estimate continues from the estimate, so timestamps do not jump.
  *
  * <p>Thread: owner.
  */
 public final class ClusterTime {
 
-    /** News that came late would set the time back; so the best of the last few counts. */
+    /** Number of samples kept. A delayed event underestimates the time, so the maximum is used. */
     private static final int NEWS_KEPT = 16;
 
     private final TimeSource time;
     private final KeyWatch watch;
     private final long saveIntervalNanos;
 
-    /** The cluster's time less this member's monotonic clock, as of the last news. */
+    /** Recent samples of the cluster time minus the local monotonic clock. */
     private final long[] offsetsNanos = new long[NEWS_KEPT];
 
     private long newsCount;
@@ -44,18 +44,18 @@ public final class ClusterTime {
     private void changed(WatchListener.Event change) {
         Bytes end = change.pair().value();
         if (change.type() == WatchListener.EventType.PUT && end.size() == Long.BYTES) {
-            // The writer's clock was one window before the end.
+            // The writer's clock was one save interval before the end of the window.
             long clockNanos = end.toLong() - saveIntervalNanos;
             offsetsNanos[(int) (newsCount++ % NEWS_KEPT)] = clockNanos - time.monotonicNanos();
         }
     }
 
-    /** Whether an extension was seen since the start. */
+    /** Returns whether an extension of the window has been observed. */
     boolean known() {
         return newsCount > 0;
     }
 
-    /** The cluster's time at this instant, unix nanoseconds; only if {@link #known}. */
+    /** Returns the estimated cluster time in Unix nanoseconds. Requires {@link #known}. */
     long estimateNanos(long monotonicNanos) {
         long best = Long.MIN_VALUE;
         for (int i = 0; i < Math.min(newsCount, NEWS_KEPT); i++) {

@@ -3,26 +3,28 @@ package org.pdtoolkit.placement.tso;
 import java.util.function.BiConsumer;
 
 /**
- * The clock that timestamps follow: advances with the monotonic clock and slews towards the wall
- * clock, so that no step of the wall clock reaches a timestamp.
+ * The TSO clock. Advances with the monotonic clock and slews towards the wall clock, so that
+ * timestamps never jump when the wall clock does.
  *
- * <p>Rates. Up to 5 s off, and whenever it is ahead, this clock runs up to a tenth faster or slower
- * than the monotonic clock until it agrees. More than 5 s behind the wall clock it gains only a
- * thousandth: nobody can tell a wrong step from a late correction, a step of a year must not become
- * timestamps, and being late harms nothing.
+ * <p>When it is ahead of the wall clock, or at most 5 s behind, this clock runs up to 10% slower or
+ * faster until the two agree. When it is further behind, it runs only 0.1% faster: a wrong jump
+ * cannot be distinguished from a late correction, a jump of a year must not reach the timestamps,
+ * and lagging is harmless.
  *
  * <p>Thread: owner.
  */
 final class SlewedClock {
     static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** How far ahead a wall clock may be to count as drifted and not as wrong. */
+    /** A wall clock further ahead than this is treated as wrong rather than drifted. */
     static final long TRUSTED_AHEAD_NANOS = 5_000 * NANOS_PER_MILLI;
 
-    /** Smallest step of the wall clock that is reported. */
+    /** Wall clock jumps larger than this are reported. */
     static final long JUMP_NANOS = 500 * NANOS_PER_MILLI;
 
-    /** Nanoseconds of a signed long reach until 2262; beyond, the wall clock counts as there. */
+    /**
+     * Upper bound for wall clock readings, because nanoseconds in a signed long overflow in 2262.
+     */
     static final long WALL_MILLIS_MAX = Long.MAX_VALUE / NANOS_PER_MILLI - 1_000_000_000L;
 
     private static final long FAST_DIVISOR = 10;
@@ -34,9 +36,9 @@ final class SlewedClock {
     private long lastWallNanos;
 
     /**
-     * @param positionNanos where to start, unix nanoseconds
-     * @param jumped told of a step of the wall clock: its size and the offset afterwards, both in
-     *     milliseconds
+     * @param positionNanos the start time in Unix nanoseconds
+     * @param jumped called when the wall clock jumps, with the size of the jump and the resulting
+     *     offset in milliseconds
      */
     SlewedClock(
             long positionNanos,
@@ -49,12 +51,12 @@ final class SlewedClock {
         this.jumped = jumped;
     }
 
-    /** Unix milliseconds of the wall clock as nanoseconds, kept in range. */
+    /** Converts Unix milliseconds to nanoseconds, clamped to the supported range. */
     static long wallNanos(long wallMillis) {
         return Math.max(0, Math.min(wallMillis, WALL_MILLIS_MAX)) * NANOS_PER_MILLI;
     }
 
-    /** Reads the two clocks of this instant and returns where this clock is, unix nanoseconds. */
+    /** Advances the clock to the given readings and returns its time in Unix nanoseconds. */
     long advance(long monotonicNanos, long wallMillis) {
         long elapsed = Math.max(0, monotonicNanos - lastMonotonicNanos);
         long wall = wallNanos(wallMillis);

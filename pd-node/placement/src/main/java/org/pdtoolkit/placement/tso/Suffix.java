@@ -1,22 +1,23 @@
 package org.pdtoolkit.placement.tso;
 
 /**
- * What the timestamps of one allocator end in, so that no other allocator gives out the same.
+ * The low bits of an allocator's timestamps, which keep them distinct from other allocators'.
  *
- * @param bits how many of the low bits it takes
- * @param value of those bits
+ * @param bits the number of suffix bits
+ * @param value the value of the suffix bits
  */
 public record Suffix(int bits, long value) {
-    /** Of timestamps that need not be told apart: they follow closely. */
+    /** No suffix: timestamps are consecutive. */
     public static final Suffix NONE = new Suffix(0, 0);
 
     public Suffix {
         if (bits < 0 || bits >= Timestamps.LOGICAL_BITS || value < 0 || value >= 1L << bits) {
-            throw new IllegalArgumentException("suffix " + value + " of " + bits + " bits");
+            throw new IllegalArgumentException(
+                    "invalid timestamp suffix " + value + " for a width of " + bits + " bits");
         }
     }
 
-    /** From one timestamp of a batch to the next. */
+    /** Returns the difference between adjacent timestamps of a batch. */
     public long step() {
         return 1L << bits;
     }

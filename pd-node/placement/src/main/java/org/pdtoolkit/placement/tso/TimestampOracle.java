@@ -6,14 +6,14 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * Gives out timestamps of one term of office, from memory.
+ * Allocates the timestamps of one leader term from memory.
  *
- * <p>One word holds the last timestamp given out; every change of it is a compare-and-set to a
- * larger value, so timestamps are unique and increase in the order in which the calls end. The
- * physical part stays below the limit, which the saved window sets: that is what makes the
- * timestamps of this term smaller than those of the next.
+ * <p>A single word holds the last allocated timestamp. Every update is a compare-and-set to a
+ * larger value, so timestamps are unique and increase in real-time order. The physical part stays
+ * below the limit set by the persisted window, which makes this term's timestamps smaller than the
+ * next term's.
  *
- * <p>Thread: any; lock-free, touches neither clock nor disk.
+ * <p>Thread: any; lock-free, with no clock reads or disk I/O.
  */
 public final class TimestampOracle {
     private static final VarHandle LAST;
@@ -26,18 +26,18 @@ public final class TimestampOracle {
         }
     }
 
-    /** Low bits that are the same in all timestamps given out here; 0 when they follow closely. */
+    /** Mask of the suffix bits, or 0 if there is no suffix. */
     private final long suffixMask;
 
     private final long suffix;
 
-    /** As many have room in one millisecond. */
+    /** Maximum batch size: the number of timestamps that fit in one millisecond. */
     private final long countMax;
 
-    /** Every timestamp given out so far is at most this. Only grows. */
+    /** Upper bound of all allocated timestamps. Only increases. */
     private volatile long last;
 
-    /** First physical millisecond that must not be given out. Single writer; only grows. */
+    /** Exclusive upper bound of the physical part. Single writer; only increases. */
     private volatile long limitMillis;
 
     /**
@@ -49,7 +49,7 @@ public final class TimestampOracle {
     }
 
     /**
-     * @param suffix what all timestamps given out here end in
+     * @param suffix the low bits of all allocated timestamps
      */
     public TimestampOracle(long firstMillis, long limitMillis, Suffix suffix) {
         this.last = Timestamps.of(firstMillis, 0) - 1;
@@ -60,13 +60,13 @@ public final class TimestampOracle {
     }
 
     /**
-     * Gives out {@code count} timestamps of one physical millisecond, each a step of the suffix
-     * above the one before. A batch that does not fit into the current millisecond takes the next,
-     * which is how the physical part moves under load.
+     * Allocates {@code count} timestamps within one physical millisecond, {@link Suffix#step}
+     * apart. A batch that does not fit in the current millisecond uses the next one, which advances
+     * the physical part under load.
      *
-     * @param count 1..2^18, with a suffix as many as have room above it
-     * @return the largest of them
-     * @throws PlacementException TSO_COUNT_INVALID; TSO_EXHAUSTED when the limit is reached
+     * @param count 1..2^18, divided by the step if there is a suffix
+     * @return the largest allocated timestamp
+     * @throws PlacementException TSO_COUNT_INVALID, or TSO_EXHAUSTED if the limit is reached
      */
     public long allocate(long count) {
         if (count < 1 || count > countMax) {
@@ -83,7 +83,7 @@ public final class TimestampOracle {
             }
             if (Timestamps.physicalMillis(first) >= limitMillis) {
                 throw new PlacementException(
-                        PlacementError.TSO_EXHAUSTED, "the saved timestamp window is used up");
+                        PlacementError.TSO_EXHAUSTED, "the saved timestamp window is exhausted");
             }
             long after = first + span;
             if (LAST.compareAndSet(this, before, after)) {
@@ -92,20 +92,20 @@ public final class TimestampOracle {
         }
     }
 
-    /** The smallest timestamp with the suffix that is larger than {@code before}. */
+    /** Returns the smallest timestamp above {@code before} that has the suffix. */
     private long next(long before) {
         long near = (before & ~suffixMask) | suffix;
         return near > before ? near : near + suffixMask + 1;
     }
 
-    /** Lets the physical part move up to, and not including, {@code limitMillis}. */
+    /** Raises the exclusive upper bound of the physical part. */
     void extend(long newLimitMillis) {
         if (newLimitMillis > limitMillis) {
             limitMillis = newLimitMillis;
         }
     }
 
-    /** Moves on so that the next timestamp is at least {@code (millis, 0)}; never back. */
+    /** Advances the next timestamp to at least {@code (millis, 0)}, within the limit. */
     void moveTo(long millis) {
         long target = Timestamps.of(Math.min(millis, limitMillis - 1), 0) - 1;
         while (true) {
@@ -117,9 +117,9 @@ public final class TimestampOracle {
     }
 
     /**
-     * Gives out only larger ones from now on; the limit must be above it.
+     * Makes all future timestamps larger than {@code timestamp}, which must be below the limit.
      *
-     * @return what no timestamp given out until then was larger than
+     * @return an upper bound of the timestamps allocated before this call
      */
     long lift(long timestamp) {
         while (true) {
@@ -130,17 +130,17 @@ public final class TimestampOracle {
         }
     }
 
-    /** Every timestamp given out so far is at most this. */
+    /** Returns an upper bound of all allocated timestamps. */
     public long last() {
         return last;
     }
 
-    /** Whether this or a later one may have been given out. */
+    /** Returns whether {@code timestamp} or a larger one may have been allocated. */
     boolean passed(long timestamp) {
         return last >= timestamp;
     }
 
-    /** Physical part of the timestamp that would be next. */
+    /** Returns the physical part of the next timestamp. */
     long nextMillis() {
         return Timestamps.physicalMillis(last + 1);
     }

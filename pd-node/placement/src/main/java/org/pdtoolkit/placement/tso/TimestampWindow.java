@@ -28,20 +28,20 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 
 /**
- * Keeps the saved timestamp window ahead of the timestamps.
+ * Keeps the persisted timestamp window ahead of the allocated timestamps.
  *
- * <p>The stored value is the end of the window in unix nanoseconds. A term starts at or after the
- * stored end and saves a later one before its first timestamp; the physical part stays more than
- * the guard below the saved end. So whatever one term gives out lies below what the next one does.
- * Extensions are saved when less than half a window is left, one at a time, guarded by the leader
- * key and by the stored value; timestamps never wait for one unless saving takes half a window.
+ * <p>The stored value is the end of the window in Unix nanoseconds. A term starts at or after the
+ * stored end and saves a later end before allocating. The physical part stays more than {@link
+ * #GUARD_MILLIS} below the saved end, so every timestamp of a term is smaller than those of the
+ * next. The window is extended when less than half is left, one write at a time, conditional on the
+ * leader key and the stored value. Allocation waits only if a save takes longer than half a window.
  *
- * <p>Thread: owner; the {@linkplain #oracle oracle} is for any.
+ * <p>Thread: owner; the {@linkplain #oracle oracle} may be used from any thread.
  */
 public final class TimestampWindow implements Duty {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** updateTimestampGuard of PD. */
+    /** PD's updateTimestampGuard. */
     private static final long GUARD_MILLIS = 1;
 
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
@@ -57,13 +57,15 @@ public final class TimestampWindow implements Duty {
     private final long saveIntervalNanos;
     private final long updateIntervalNanos;
 
-    /** Null outside a term, as are oracle and clock until the first save of the term. */
+    /** Null outside a term. The oracle and the clock are null until the term's first save. */
     private Term term;
 
     private TimestampOracle oracle;
     private SlewedClock clock;
 
-    /** End of the window known to be stored. Invariant: oracle limit <= end less the guard. */
+    /**
+     * Persisted end of the window. Invariant: the oracle's limit is at most this minus the guard.
+     */
     private long endNanos;
 
     /** Mod revision of the stored end; 0 while absent. */
@@ -71,10 +73,10 @@ public final class TimestampWindow implements Duty {
 
     private boolean saving;
 
-    /** Timestamps from outside, which wait for the window to be saved beyond them. */
+    /** Timestamp reset requests that wait for the window to be extended. */
     private final Deque<Wanted> wanted = new ArrayDeque<>();
 
-    /** The same for those of other allocators. */
+    /** Synchronization requests from other allocators that wait for the window to be extended. */
     private final Deque<Passed> passed = new ArrayDeque<>();
 
     private int failures;
@@ -86,8 +88,8 @@ public final class TimestampWindow implements Duty {
     private record Passed(long timestamp, CompletableFuture<Long> answer) {}
 
     /**
-     * @param suffix what the timestamps end in
-     * @param resign ends a term whose window cannot be extended any more
+     * @param suffix the low bits of the timestamps
+     * @param resign ends the term if the window can no longer be extended
      */
     public TimestampWindow(
             OwnedKv kv,
@@ -114,7 +116,7 @@ public final class TimestampWindow implements Duty {
         return "timestamps";
     }
 
-    /** The oracle of the current term once it has been entered. */
+    /** Returns the oracle of the current term, or null until the term's first save. */
     public TimestampOracle oracle() {
         return oracle;
     }
@@ -186,7 +188,7 @@ public final class TimestampWindow implements Duty {
         return saved == null ? 0 : saved.value().toLong();
     }
 
-    /** Why no term can start from what is stored; {@code null} if it can. */
+    /** Returns the error message if the stored timestamp is invalid, otherwise {@code null}. */
     private static String refusal(KeyValue saved) {
         if (saved != null && saved.value().size() != Long.BYTES) {
             return "the stored timestamp is not 8 bytes: " + saved.value();
@@ -197,7 +199,10 @@ public final class TimestampWindow implements Duty {
                 : null;
     }
 
-    /** Where this term starts: at the wall clock unless that is behind, or far too far ahead. */
+    /**
+     * Returns the start time of this term: the wall clock, unless that is behind the saved window
+     * or far ahead of the cluster time.
+     */
     private long startNanos(long savedNanos) {
         long monotonic = time.monotonicNanos();
         long wall = SlewedClock.wallNanos(time.wallMillis());
@@ -210,7 +215,7 @@ public final class TimestampWindow implements Duty {
                 return Math.max(least, estimate);
             }
         }
-        // Up to a window behind is what every quick succession looks like.
+        // Being up to one window behind is normal after a fast failover.
         if (savedNanos - wall > saveIntervalNanos + SlewedClock.TRUSTED_AHEAD_NANOS) {
             events.accept(new PlacementEvent.ClockBehind((savedNanos - wall) / NANOS_PER_MILLI));
         }
@@ -267,11 +272,11 @@ public final class TimestampWindow implements Duty {
     }
 
     /**
-     * Gives out only timestamps larger than {@code timestamp} from now on, at once if the window
-     * reaches so far. Only beyond it the clock goes along: somebody's is off by more than a window,
-     * and all have to go on from there.
+     * Makes all future timestamps larger than {@code timestamp}. Completes immediately if it is
+     * within the window. Otherwise some member's clock is off by more than a window, so the window
+     * is extended and the TSO clock jumps to {@code timestamp}.
      *
-     * @return what no timestamp given out until then was larger than
+     * @return an upper bound of the timestamps allocated until then
      */
     public CompletableFuture<Long> pass(long timestamp) {
         if (oracle == null) {
@@ -280,7 +285,8 @@ public final class TimestampWindow implements Duty {
         if (Timestamps.physicalMillis(timestamp) > SlewedClock.WALL_MILLIS_MAX) {
             return CompletableFuture.failedFuture(
                     new PlacementException(
-                            PlacementError.TSO_NOT_AGREED, "no clock can reach " + timestamp));
+                            PlacementError.TSO_NOT_AGREED,
+                            "timestamp is beyond the supported time range: " + timestamp));
         }
         if (Timestamps.physicalMillis(timestamp) < oracle.limitMillis()) {
             return CompletableFuture.completedFuture(oracle.lift(timestamp));
@@ -291,14 +297,14 @@ public final class TimestampWindow implements Duty {
         return request.answer();
     }
 
-    /** Saves a window that reaches beyond the largest timestamp to be passed. */
+    /** Extends the window past the largest timestamp of the waiting synchronization requests. */
     private void extendBeyond() {
         if (saving || passed.isEmpty()) {
             return;
         }
         long largest = passed.stream().mapToLong(Passed::timestamp).max().orElseThrow();
         long nanos = Timestamps.physicalMillis(largest) * NANOS_PER_MILLI;
-        // Half a window: the next allocator begins where this window ends.
+        // Add only half a window, because the next allocator starts where this window ends.
         extend(
                 Math.max(endNanos + NANOS_PER_MILLI, nanos + saveIntervalNanos / 2),
                 failure -> {
@@ -324,7 +330,7 @@ public final class TimestampWindow implements Duty {
         }
     }
 
-    /** Moves the physical part up to the clock without waiting for the next update. */
+    /** Advances the physical part to the clock without waiting for the next update. */
     public void moveToNow() {
         long nowNanos = clock.advance(time.monotonicNanos(), time.wallMillis());
         oracle.moveTo(nowNanos / NANOS_PER_MILLI);
@@ -333,7 +339,7 @@ public final class TimestampWindow implements Duty {
     private void lift(Wanted request) {
         long millis = Timestamps.physicalMillis(request.timestamp());
         if (millis > SlewedClock.WALL_MILLIS_MAX || oracle.passed(request.timestamp())) {
-            // What no clock can reach counts as small, as in PD.
+            // As in PD, a timestamp beyond the supported time range counts as too small.
             request.answer().complete(Lift.BEHIND);
         } else if (millis - oracle.nextMillis() >= request.aheadMillis()) {
             request.answer().complete(Lift.TOO_FAR);
@@ -353,7 +359,7 @@ public final class TimestampWindow implements Duty {
         }
     }
 
-    /** Moves the physical part and extends the window when it is time. Every 10 ms or so. */
+    /** Advances the physical part and extends the window when due. Called about every 10 ms. */
     public void tick() {
         if (oracle == null) {
             return;
@@ -377,8 +383,8 @@ public final class TimestampWindow implements Duty {
     }
 
     private void extendIfNeeded(long nowNanos) {
-        // Under pressure the physical part runs ahead of the clock. The window does not follow it
-        // there: timestamps are never more than one window ahead of the clock.
+        // Under load the physical part runs ahead of the clock. The new end is based on the clock,
+        // so timestamps are never more than one window ahead of it.
         long reachedNanos = Math.max(nowNanos, oracle.nextMillis() * NANOS_PER_MILLI);
         long newEndNanos = nowNanos + saveIntervalNanos;
         boolean needed = endNanos - reachedNanos < saveIntervalNanos / 2;
@@ -389,7 +395,7 @@ public final class TimestampWindow implements Duty {
     }
 
     /**
-     * @param then gets what went wrong; null when the window reaches the new end
+     * @param then receives null if the window reaches the new end, otherwise the failure
      */
     private void extend(long newEndNanos, Consumer<PlacementException> then) {
         saving = true;
@@ -415,7 +421,7 @@ public final class TimestampWindow implements Duty {
                                     ? null
                                     : new PlacementException(
                                             PlacementError.STORE,
-                                            "the timestamp window was not saved"));
+                                            "failed to save the timestamp window"));
                 });
     }
 
@@ -448,8 +454,9 @@ public final class TimestampWindow implements Duty {
     }
 
     /**
-     * Something changed before the save. If this term still holds the leader key, only an earlier
-     * save of this term whose answer got lost can have written a later end: then that end is ours.
+     * Handles a failed compare. If this term still holds the leader key, a later stored end must
+     * come from its own earlier save whose response was lost, and is adopted. Otherwise the leader
+     * resigns.
      */
     private void resolveConflict(OpResult.Txn result) {
         KeyValue stored = ((OpResult.Range) result.responses().get(1)).first();

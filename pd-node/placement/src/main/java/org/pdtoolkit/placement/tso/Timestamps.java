@@ -4,7 +4,7 @@ package org.pdtoolkit.placement.tso;
 public final class Timestamps {
     public static final int LOGICAL_BITS = 18;
 
-    /** Timestamps of one physical millisecond, and the most one request may ask for. */
+    /** Number of timestamps per physical millisecond, and the maximum count of a request. */
     public static final long LOGICAL_MAX = 1L << LOGICAL_BITS;
 
     private static final long LOGICAL_MASK = LOGICAL_MAX - 1;

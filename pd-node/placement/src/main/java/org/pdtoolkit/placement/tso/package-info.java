@@ -1,6 +1,6 @@
 /**
- * Timestamps: the oracle that gives them out, the clock it follows, and the window that makes them
- * survive this member.
+ * Timestamp allocation (TSO): the oracle, its clock, and the persisted window that keeps timestamps
+ * increasing across leader changes.
  *
  * <p>May import the root packages of placement and kv, {@code placement.election}, {@code
  * placement.keys} and {@code org.pdtoolkit.bytes}. Start with {@link

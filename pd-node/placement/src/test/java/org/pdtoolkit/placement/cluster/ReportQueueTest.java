@@ -19,7 +19,7 @@ class ReportQueueTest {
     private final ReportQueue queue =
             new ReportQueue(() -> now, report -> routine.test(report.id()));
 
-    /** Reports of the regions from 1 on. */
+    /** Fills the queue with heartbeats whose region ids start at 1. */
     private void fill(LongPredicate routineIds) {
         routine = routineIds;
         for (long id = 1; id <= FULL; id++) {

@@ -22,7 +22,7 @@ import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
-/** Ids, bootstrap and member records of a serving cluster. */
+/** Tests id allocation, bootstrap and member details in a serving cluster. */
 class ClusterDutiesTest {
     private static final long MILLI = World.MILLI;
     private static final long SECOND = World.SECOND;
@@ -196,7 +196,10 @@ class ClusterDutiesTest {
         cluster.await(() -> leader.driver().bootstrapped());
     }
 
-    /** Its value is the same in every term of a member; only the create revision tells. */
+    /**
+     * The leader key has the same value in every term of a member; only its create revision
+     * differs.
+     */
     @Test
     void aWriteDelayedFromAnEarlierTermOfTheSameMemberIsRefused() {
         SimCluster cluster = SimCluster.serving();

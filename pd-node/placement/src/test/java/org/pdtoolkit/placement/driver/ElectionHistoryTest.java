@@ -11,11 +11,11 @@ import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
-/** What members tell of the last elections. */
+/** Tests the history of recent elections. */
 class ElectionHistoryTest {
     private final SimCluster cluster = SimCluster.serving();
 
-    /** As the member of that number tells it. */
+    /** Returns the history as read from the given member. */
     private List<Election> history(int number) {
         cluster.run(World.SECOND);
         var answer = cluster.node(number).driver().elections();
@@ -31,7 +31,7 @@ class ElectionHistoryTest {
         cluster.await(moved::isDone);
         Election second = history(3).get(0);
         assertEquals(
-                List.of("pd2", "pd1", "handed over: asked for"),
+                List.of("pd2", "pd1", "handed over: transfer requested"),
                 List.of(second.leader(), second.previous(), second.cause()));
 
         cluster.raft.automatic = true;
@@ -46,7 +46,7 @@ class ElectionHistoryTest {
         assertTrue(all.get(0).claimMillis() + all.get(0).prepareMillis() < 100);
     }
 
-    /** What is written while the Raft leadership moves may be lost. */
+    /** The reason must be written first, because a write during the Raft transfer may be lost. */
     @Test
     void whyALeaderHandsOverIsStoredWhileItServes() {
         SimNode first = cluster.node(1);
@@ -56,7 +56,7 @@ class ElectionHistoryTest {
         assertTrue(first.serving());
         cluster.await(moved::isDone);
         cluster.await(() -> cluster.node(2).serving());
-        assertEquals("handed over: asked for", history(3).get(0).cause());
+        assertEquals("handed over: transfer requested", history(3).get(0).cause());
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
-/** The PD leader loop, one situation at a time, in virtual time. */
+/** Tests individual scenarios of the PD leader election, in virtual time. */
 class ElectionTest {
     private static final long MILLI = World.MILLI;
     private static final long SECOND = World.SECOND;
@@ -107,8 +107,8 @@ class ElectionTest {
     }
 
     /**
-     * The owner sleeps through a lost and a regained Raft leadership: its lease is still valid and
-     * a quorum follows again, but another member has served in between.
+     * The owner thread is stalled while Raft leadership is lost and regained. The lease is still
+     * valid and the quorum is back, but another member has served in between.
      */
     @Test
     void aTermOfOfficeDoesNotOutliveItsRaftTerm() {
@@ -133,7 +133,7 @@ class ElectionTest {
                     assertFalse(first.serving(), "but the old term must not come back to life");
                 });
         first.stallOwner(1_600 * MILLI);
-        // Here the owner wakes; nothing of it has run since it led the Raft group before.
+        // The owner thread resumes here, for the first time since the earlier Raft term.
         cluster.await(first::serving);
         assertTrue(first.events.stream().anyMatch(PlacementEvent.SteppedDown.class::isInstance));
     }
@@ -180,7 +180,7 @@ class ElectionTest {
         cluster.await(() -> leaderKnownTo(cluster.node(3)).equals(Optional.of("pd2")));
     }
 
-    /** The read that is under way would otherwise hold the new leader up for its whole timeout. */
+    /** Otherwise the in-flight read would delay the new leader until it timed out. */
     @Test
     void aRequestThatDiedWithTheOldRaftLeaderDoesNotDelayTheNewOne() {
         SimCluster cluster = SimCluster.serving();

@@ -18,7 +18,7 @@ import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
-/** Leadership that moves because somebody wants it to: transfer, resign, priorities. */
+/** Tests planned leader changes: transfer, resignation and leader priorities. */
 @Tag("slow")
 class HandOverTest {
     private static final long MILLI = World.MILLI;

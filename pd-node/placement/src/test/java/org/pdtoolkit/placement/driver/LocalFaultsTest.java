@@ -17,11 +17,11 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
 /**
- * Six members in three datacentres under random faults: members killed, paused, cut off alone or
- * with their datacentre, clocks set off, leaders and allocators moved. Always: no timestamp is
- * given out twice, by whomever; those of a datacentre increase; a global one is larger than every
- * one that was answered before it was asked for, and smaller than every one asked for after its
- * answer. In the end, healed: every datacentre and the cluster serve.
+ * Runs six members in three datacentres under random faults: crashes, pauses, partitions of a
+ * member or datacentre, clock jumps, and leader and allocator transfers. Checks that timestamps are
+ * unique, that each datacentre's timestamps increase, and that a global timestamp is larger than
+ * all timestamps returned before its request and smaller than all requested after its response.
+ * After the faults end, the leader and every datacentre must serve again.
  */
 @Tag("slow")
 class LocalFaultsTest {
@@ -42,7 +42,7 @@ class LocalFaultsTest {
             given += run.given.count();
         }
         System.out.printf("placement: seeds=%d, in datacentres, timestamps=%d%n", SEEDS, given);
-        // Faults must not have kept the cluster from doing anything at all.
+        // Check that the cluster made progress despite the faults.
         assertTrue(locals > SEEDS * 1_000L, "local timestamp calls answered: " + locals);
         assertTrue(globals > SEEDS * 200L, "global timestamp calls answered: " + globals);
     }
@@ -73,7 +73,7 @@ class LocalFaultsTest {
 
         final GivenRanges given = new GivenRanges();
 
-        /** Largest answered, by datacentre; "" is global. */
+        /** Largest timestamp returned, by datacentre; "" is global. */
         final Map<String, Long> answered = new HashMap<>();
 
         final List<AssertionError> violations = new ArrayList<>();

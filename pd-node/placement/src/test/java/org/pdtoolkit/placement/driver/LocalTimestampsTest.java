@@ -19,7 +19,7 @@ import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
-/** Six members in three datacentres, quiet unless a test disturbs them. */
+/** Tests Local TSO with six members in three datacentres, without random faults. */
 class LocalTimestampsTest {
     private static final List<String> DATACENTRES =
             List.of("dc-1", "dc-1", "dc-2", "dc-2", "dc-3", "dc-3");
@@ -128,13 +128,13 @@ class LocalTimestampsTest {
         assertEquals(null, cluster.store.get(cluster.keys().nextAllocator("dc-2")));
     }
 
-    /** PD #3386: an order that comes between reading and claiming must not be missed. */
+    /** PD #3386: a transfer requested between the read and the campaign must not be missed. */
     @Test
     void nobodyElseWinsWhileATransferIsOrdered() {
         awaitAll();
         SimNode from = allocator("dc-1").orElseThrow();
         SimNode other = cluster.node(from.id == 1 ? 2 : 1);
-        // The other member has read that the allocator is free and is about to claim it.
+        // The other member has read that the allocator is free and is about to acquire it.
         other.writeDelayNanos = 400 * World.MILLI;
         from.crash();
         cluster.await(() -> cluster.store.get(cluster.keys().allocator("dc-1")) == null);
@@ -186,7 +186,9 @@ class LocalTimestampsTest {
         return DATACENTRES.stream().anyMatch(each -> serves(node, each));
     }
 
-    /** BR sets them so after a restore: all datacentres have to follow, however far it is. */
+    /**
+     * BR resets the timestamp after a restore; all datacentres must follow, however large the jump.
+     */
     @Test
     void timestampsThatWereLiftedByDaysAreFollowedEverywhere() {
         awaitAll();

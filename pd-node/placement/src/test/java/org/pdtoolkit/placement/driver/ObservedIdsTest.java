@@ -15,7 +15,7 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 
-/** Ids that are in use although the allocator has no record of them, as after a restore. */
+/** Tests ids that are in use although the allocator has no record of them, as after a restore. */
 class ObservedIdsTest {
     private final SimCluster cluster = SimCluster.serving();
     private final SimNode leader = cluster.node(1);

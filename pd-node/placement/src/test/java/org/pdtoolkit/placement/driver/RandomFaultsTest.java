@@ -19,9 +19,9 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
 /**
- * Three drivers over one store under random faults. Always: at most one serves (checked after every
- * event by the cluster), timestamps are unique, inside the saved window, and increase in real-time
- * order, ids are unique. In the end, healed: somebody serves.
+ * Runs three drivers on one store under random faults. Checks that at most one serves (after every
+ * event), that ids are unique, and that timestamps are unique, within the saved window, and
+ * increasing in real-time order. After the faults end, a leader must serve again.
  */
 @Tag("slow")
 class RandomFaultsTest {
@@ -50,7 +50,7 @@ class RandomFaultsTest {
             terms += run.terms();
         }
         System.out.printf("placement: seeds=%d terms=%d timestamps=%d%n", SEEDS, terms, given);
-        // Faults must not have kept the cluster from doing anything at all.
+        // Check that the cluster made progress despite the faults.
         assertTrue(timestamps > SEEDS * 1_000L, "timestamp calls answered: " + timestamps);
         assertTrue(given > SEEDS * 10_000_000L, "timestamps given out: " + given);
         assertTrue(terms > SEEDS * 2L, "terms of office: " + terms);
@@ -190,7 +190,7 @@ class RandomFaultsTest {
                 return;
             }
             world.at(world.between(World.MILLI, 5 * World.SECOND), this::fault);
-            // Most faults hit the leader: the others have nothing to do wrong.
+            // Inject most faults into the leader, because followers allocate nothing.
             SimNode leader = cluster.raft.leader();
             SimNode node = leader != null && world.chance(0.7) ? leader : anyNode();
             switch (world.random.nextInt(10)) {

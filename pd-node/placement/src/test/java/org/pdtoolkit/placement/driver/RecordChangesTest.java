@@ -31,12 +31,12 @@ import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
-/** Changes of records that are large, interrupted, late or invalid. */
+/** Tests record changes that are large, interrupted, delayed or invalid. */
 class RecordChangesTest {
     private static final long MILLI = World.MILLI;
     private static final int FIRST = 10;
 
-    /** Three batches. */
+    /** Enough records for three batches. */
     private static final int MANY = 2_100;
 
     private SimCluster cluster = SimCluster.serving();
@@ -134,7 +134,7 @@ class RecordChangesTest {
         return LongStream.rangeClosed(1, 4);
     }
 
-    /** Requests are lost, answered too late, or applied seconds after they timed out. */
+    /** Requests are lost, time out, or are applied seconds after they timed out. */
     @ParameterizedTest
     @MethodSource("seeds")
     void memoryNeverShowsPartOfAChangeOnAFaultyStore(long seed) {

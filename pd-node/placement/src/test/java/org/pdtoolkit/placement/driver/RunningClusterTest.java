@@ -36,7 +36,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-/** The running cluster over terms, lost answers and refusals. */
+/** Tests the running cluster across leader changes, lost responses and rejected writes. */
 class RunningClusterTest {
     private static final long MILLI = World.MILLI;
 
@@ -214,7 +214,7 @@ class RunningClusterTest {
         assertEquals(2, leader.regions().cluster.regions().at(Bytes.utf8("x")).epoch().confVer());
     }
 
-    /** All stores report at once to a new leader, faster than it can take that in. */
+    /** All stores send heartbeats at once to a new leader, faster than it can process them. */
     @Test
     void reportsThatAreTooManyWaitAndNoneIsLost() {
         bootstrap();
@@ -244,7 +244,7 @@ class RunningClusterTest {
         return Bytes.utf8("%09d".formatted(number));
     }
 
-    /** The leader leaves store 1, then its peer there goes. */
+    /** The operator transfers the leader away from store 1, then removes the peer on that store. */
     @Test
     void aReportIsAnsweredWithTheNextStepAtOnce() {
         bootstrap();

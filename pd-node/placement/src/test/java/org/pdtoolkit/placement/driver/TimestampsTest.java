@@ -20,7 +20,7 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.placement.tso.Timestamps;
 
-/** Timestamps of a serving member: window, fence, clocks. */
+/** Tests timestamp allocation: the window, the fence and clock handling. */
 class TimestampsTest {
     private static final long MILLI = World.MILLI;
     private static final long SECOND = World.SECOND;
@@ -78,7 +78,7 @@ class TimestampsTest {
         SimCluster cluster = SimCluster.serving();
         cluster.raft.automatic = true;
         SimNode leader = cluster.node(1);
-        // The second look at the clock is the one after the timestamp was computed.
+        // The second clock read happens after the timestamp has been computed.
         leader.cut = true;
         leader.stallAtClockRead(2, 5 * SECOND);
         assertEquals(PlacementError.NOT_LEADER_ANYMORE, refusal(leader, 1));
@@ -151,7 +151,7 @@ class TimestampsTest {
         assertEquals(PdRestore.Lift.DONE, lift(cluster, ahead, Long.MAX_VALUE));
         long first = leader.driver().allocateTimestamps(1);
         assertTrue(first > ahead && Timestamps.physicalMillis(first - ahead) < 1_000);
-        // The clock goes on from there, and so does the window.
+        // The clock and the window continue from the new timestamp.
         cluster.run(10 * SECOND);
         long later = physical(leader) - Timestamps.physicalMillis(ahead);
         assertTrue(later > 8_000 && later < 11_000, "after ten seconds: " + later);
@@ -277,7 +277,7 @@ class TimestampsTest {
         SimCluster cluster = SimCluster.serving();
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);
-        // As an operator with etcdctl would: overwrites the value the guard names.
+        // Overwrite the leader key's value, as an administrator could with etcdctl.
         cluster.store.apply(Op.Put.of(cluster.keys().leader(), Bytes.utf8("member 9")));
         cluster.await(
                 () ->

@@ -20,7 +20,7 @@ class FenceTest {
     private long quorumDeadline = 100;
     private long diskDeadline = 100;
 
-    /** What happens while the fence looks at the group. */
+    /** Runs while the fence reads the Raft state. */
     private Runnable meanwhile = () -> {};
 
     private final Consensus consensus =

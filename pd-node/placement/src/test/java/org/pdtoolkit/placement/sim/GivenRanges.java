@@ -3,16 +3,16 @@ package org.pdtoolkit.placement.sim;
 import java.util.TreeMap;
 
 /**
- * Ranges of numbers that were given out, by whomever.
+ * The ranges of numbers allocated by any member, for detecting duplicates.
  *
- * @param byLast the first of each range by its last
+ * @param byLast maps the last number of each range to its first
  */
 public record GivenRanges(TreeMap<Long, Long> byLast) {
     public GivenRanges() {
         this(new TreeMap<>());
     }
 
-    /** Adds a range; false if some of it was given out before. */
+    /** Adds a range. Returns false if it overlaps an earlier range. */
     public boolean add(long first, long last) {
         var below = byLast.floorEntry(last);
         var above = byLast.ceilingEntry(first);
@@ -23,7 +23,7 @@ public record GivenRanges(TreeMap<Long, Long> byLast) {
         return !overlaps;
     }
 
-    /** Numbers in all ranges. */
+    /** Returns the total size of all ranges. */
     public long count() {
         return byLast.entrySet().stream()
                 .mapToLong(range -> range.getKey() - range.getValue() + 1)

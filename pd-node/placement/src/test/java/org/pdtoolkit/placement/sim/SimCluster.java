@@ -9,7 +9,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.placement.keys.KeyPath;
 
-/** Members, their group and their store in one {@link World}; never two members serving. */
+/** A simulated cluster in one {@link World}. Asserts that at most one member serves at a time. */
 public final class SimCluster {
     public final World world;
     public final SimStore store;
@@ -21,7 +21,7 @@ public final class SimCluster {
     }
 
     /**
-     * @param datacentres where each member is; local timestamps are off for those with ""
+     * @param datacentres each member's datacentre; "" disables Local TSO for that member
      */
     public SimCluster(long seed, List<String> datacentres) {
         world = new World(seed);
@@ -37,7 +37,7 @@ public final class SimCluster {
         world.afterEach(this::checkAtMostOneServes);
     }
 
-    /** A quiet cluster of three in which {@code pd1} serves. */
+    /** Returns a fault-free cluster of three members with {@code pd1} as leader. */
     public static SimCluster serving() {
         SimCluster cluster = new SimCluster(1, 3);
         cluster.raft.automatic = false;
@@ -82,7 +82,7 @@ public final class SimCluster {
         return world.now() - start;
     }
 
-    /** Who is in what state, and what each reported last. */
+    /** Returns each member's state and latest events, for failure messages. */
     public String describe() {
         StringBuilder text = new StringBuilder(" at ").append(world.now());
         for (SimNode node : nodes) {

@@ -15,8 +15,8 @@ import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.kv.txn.OpCheck;
 
 /**
- * The store as one member reaches it: requests take their time, wait for a Raft leader, and may end
- * with an unknown outcome before, after or without taking effect.
+ * One member's client of the simulated store. Requests have latency, wait for a Raft leader, and
+ * may fail with an unknown outcome before, after or without taking effect.
  */
 final class SimKv implements ReplicatedKv {
     private static final long TIMEOUT_NANOS = 2 * World.SECOND;
@@ -27,10 +27,10 @@ final class SimKv implements ReplicatedKv {
     private final SimNode node;
     private final Deque<Runnable> news = new ArrayDeque<>();
 
-    /** How many of them would have arrived by now. */
+    /** Number of queued watch events whose delivery time has passed. */
     private int newsDue;
 
-    /** The only term in which requests take effect, with the member as its leader; 0 for any. */
+    /** If non-zero, requests take effect only while the member is leader of this Raft term. */
     private final long term;
 
     private long deliveredUntilNanos;
@@ -131,7 +131,7 @@ final class SimKv implements ReplicatedKv {
             return;
         }
         if (!raft.commits() || node.cut) {
-            // Even long after the caller gave up: a request is never known to be dead.
+            // Retry even after the caller timed out: a request can always be applied late.
             world.at(10 * World.MILLI, () -> attempt(apply, answer, loseAnswer));
             return;
         }
@@ -186,7 +186,7 @@ final class SimKv implements ReplicatedKv {
         return watch;
     }
 
-    /** In order, each a little later than the store had it, or when the member is back. */
+    /** Delivers watch events in order after a short delay, or when the member reconnects. */
     private void deliver(Runnable next) {
         news.add(next);
         deliveredUntilNanos = Math.max(deliveredUntilNanos, world.now() + latency());

@@ -14,11 +14,11 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 
 /**
- * One member: its clocks, its threads as far as they matter, its driver.
+ * A simulated member with its clocks, threads and driver.
  *
- * <p>Three kinds of threads run here: network threads, the consensus thread and the owner. A pause
- * of the process stops them all; a stall stops one call in the middle, wherever it reads the clock,
- * while everything else, of this member too, goes on.
+ * <p>Models network threads, the consensus thread and the owner thread. A pause stops all of them.
+ * A stall suspends a single call at a clock read, while everything else continues, including this
+ * member's other threads.
  */
 public final class SimNode {
     private static final long WALL_START_MILLIS = 1_700_000_000_000L;
@@ -34,32 +34,32 @@ public final class SimNode {
     private final Deque<Runnable> ownerTasks = new ArrayDeque<>();
     private final List<Runnable> deferred = new ArrayList<>();
 
-    /** Everything the driver reported. */
+    /** All events that the driver emitted. */
     public final List<PlacementEvent> events = new ArrayList<>();
 
-    /** How unruly the store and the network are for this member, 0 for perfect. */
+    /** Fault rate of the store and the network for this member; 0 disables faults. */
     public double chaos;
 
-    /** How often a call stalls when it reads the clock. */
+    /** Probability that a call stalls when it reads the clock. */
     public double stalls;
 
     public boolean cut;
     public boolean down;
     public boolean loseRenewals;
 
-    /** No request reaches the group; each ends with a timeout. */
+    /** If set, no request reaches the Raft group and each one times out. */
     public boolean loseRequests;
 
-    /** Guarded writes take effect and end with an unknown outcome. */
+    /** If set, conditional writes take effect but report an unknown outcome. */
     public boolean loseWriteAnswers;
 
-    /** Delay of guarded writes before they reach the group. */
+    /** Delay of conditional writes before they reach the Raft group. */
     public long writeDelayNanos;
 
-    /** The same of reads. */
+    /** Delay of reads before they reach the Raft group. */
     public long readDelayNanos;
 
-    /** Guarded writes end with an unknown outcome and no effect. */
+    /** If set, conditional writes have no effect and report an unknown outcome. */
     public boolean refuseWrites;
 
     public long wallOffsetMillis;
@@ -77,7 +77,7 @@ public final class SimNode {
     private int plannedReads;
     private long plannedStallNanos;
 
-    /** Where the member is; empty with local timestamps off. */
+    /** The member's datacentre; empty if Local TSO is disabled. */
     private final String datacentre;
 
     SimNode(World world, SimStore store, SimRaft raft, long id, String datacentre) {
@@ -206,7 +206,7 @@ public final class SimNode {
         }
     }
 
-    /** Looks at the driver without any chance of a stall. */
+    /** Returns whether the driver is serving, without injecting a stall. */
     public boolean serving() {
         observing = true;
         boolean serving = driver.serving();
@@ -236,7 +236,7 @@ public final class SimNode {
         return pauses > 0;
     }
 
-    /** Stops the whole process for a while. */
+    /** Pauses the whole process for the given time. */
     public void pause(long nanos) {
         pauses++;
         world.at(nanos, this::resume);
@@ -247,7 +247,7 @@ public final class SimNode {
         if (paused()) {
             return;
         }
-        // Threads wake in any order: some act on what they saw before the pause.
+        // Threads resume in any order, so some act on state from before the pause.
         world.at(
                 chaos > 0 ? world.between(0, 20 * World.MILLI) : 0,
                 () -> {
@@ -313,7 +313,7 @@ public final class SimNode {
         }
     }
 
-    /** Ends the process unless a call of it is on the stack of the simulation. */
+    /** Crashes the process, unless one of its calls is on the simulation's stack. */
     public boolean crash() {
         if (runningCalls > 0 || down || paused()) {
             return false;

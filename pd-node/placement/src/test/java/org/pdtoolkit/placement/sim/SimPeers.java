@@ -10,7 +10,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 
-/** Calls from one member to another: late, lost on the way there or back, in any order. */
+/** Simulates calls between members. Requests and responses may be delayed, lost or reordered. */
 final class SimPeers implements AllocatorPeers {
     private static final long TIMEOUT_NANOS = World.SECOND;
 

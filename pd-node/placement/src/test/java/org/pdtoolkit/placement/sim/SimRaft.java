@@ -7,23 +7,23 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * The Raft group as far as its clients can tell: who leads in which term, and until when no other
- * member can.
+ * Models the Raft group as its clients see it: the leader, its term, and the deadline before which
+ * no other member can be elected.
  *
- * <p>The rule that the fence rests on is kept exactly and used up to its limit: after a heartbeat
- * that a quorum answered, no member is elected while the voters' promise lasts, in true time
- * counted from its sending; members' clocks run up to one per cent fast or slow, which the drift
- * margin covers.
+ * <p>The model gives exactly the guarantee that the fence relies on, and no more: after a quorum
+ * acknowledges a heartbeat, no member is elected for {@link #ELECTION_NANOS} of real time from when
+ * it was sent. Member clocks drift by up to 1%, which the drift margin covers.
  */
 public final class SimRaft {
-    /** The promise, and by how much the fence is shorter: what the runtime has by default. */
+    /**
+     * How long voters reject other candidates, and the fence's margin. Both are the runtime's
+     * defaults.
+     */
     static final long ELECTION_NANOS = 750 * World.MILLI;
 
     static final long MARGIN_NANOS = 37 * World.MILLI;
 
-    /**
-     * From the end of the fence until a leader that no member answers gives up, at the earliest.
-     */
+    /** Minimum time from the fence's expiry until a leader without a quorum steps down. */
     static final long QUORUM_CHECK_NANOS = World.SECOND - ELECTION_NANOS + MARGIN_NANOS;
 
     static final long HEARTBEAT_NANOS = 100 * World.MILLI;
@@ -34,7 +34,7 @@ public final class SimRaft {
     private final SimStore store;
     private final List<SimNode> nodes = new ArrayList<>();
 
-    /** Whether elections happen by themselves. */
+    /** Whether elections happen automatically. */
     public boolean automatic = true;
 
     private long term;
@@ -44,7 +44,8 @@ public final class SimRaft {
     private long nextHeartbeatNanos;
 
     /**
-     * While a transfer is under way, and after a failed one until the next term, no member leads.
+     * Set during a transfer, and after a failed one until the next term. There is no leader
+     * meanwhile.
      */
     private boolean transferring;
 
@@ -69,12 +70,12 @@ public final class SimRaft {
         world.at(0, this::step);
     }
 
-    /** Whether a request that reaches the group now is committed and applied. */
+    /** Returns whether a request that reaches the group now is committed and applied. */
     boolean commits() {
         return leader != null && established && reachable(leader);
     }
 
-    /** Whether what {@code node} proposed as leader of {@code ofTerm} may still be committed. */
+    /** Returns whether proposals of {@code node} as leader of {@code ofTerm} can still commit. */
     boolean leads(SimNode node, long ofTerm) {
         return leader == node && term == ofTerm;
     }
@@ -130,7 +131,10 @@ public final class SimRaft {
         elect(able.get(world.random.nextInt(able.size())));
     }
 
-    /** Makes {@code node} leader of a new term at once; legal only when the stickiness allows. */
+    /**
+     * Makes {@code node} leader of a new term immediately. Leader stickiness must allow an
+     * election.
+     */
     public void elect(SimNode node) {
         if (!transferring && world.now() < lastQuorumSendNanos + ELECTION_NANOS) {
             throw new IllegalStateException("no quorum would vote yet");
@@ -169,7 +173,7 @@ public final class SimRaft {
         node.onConsensus(() -> node.view.follow(newTerm, newLeader.id));
     }
 
-    /** The next heartbeat tells a restarted member whom to follow. */
+    /** Simulates the heartbeat from which a restarted member learns the leader. */
     void greet(SimNode node) {
         if (leader != null && leader != node) {
             SimNode current = leader;
@@ -203,8 +207,8 @@ public final class SimRaft {
                         from.onConsensus(() -> answer.complete(null));
                     });
         } else {
-            // Nobody can tell whether the target will still act on the order, so the old leader
-            // goes: the order dies with its term.
+            // The target may still act on the transfer request, so the old leader steps down: the
+            // request expires with its term.
             world.at(
                     ELECTION_NANOS,
                     () -> {
@@ -222,7 +226,7 @@ public final class SimRaft {
         return answer;
     }
 
-    /** The process died, or it gave up leading because no member answers. */
+    /** Handles a member that crashed, or stepped down because it lost its quorum. */
     void gone(SimNode node) {
         if (leader == node) {
             leader = null;

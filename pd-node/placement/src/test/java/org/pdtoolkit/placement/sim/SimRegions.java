@@ -25,11 +25,11 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * The thread "regions" of one member, with the running cluster on it. A store's record is its
- * address as text.
+ * Simulates one member's "regions" thread and its running cluster. A store's record is just its
+ * address as a string.
  */
 public final class SimRegions implements RecordReader, ClusterListener {
-    /** The one value that is not a record. */
+    /** The only value that fails validation. */
     public static final Bytes INVALID = Bytes.utf8("invalid");
 
     private final World world;
@@ -40,16 +40,16 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     public final RunningCluster cluster;
 
-    /** Every report that was dealt with. */
+    /** All processed heartbeats. */
     public final List<RegionChange> reported = new ArrayList<>();
 
-    /** All that stores were told. */
+    /** All commands sent to stores. */
     public final List<Command> commands = new ArrayList<>();
 
-    /** Records that this node writes when it begins to lead and they are not there. */
+    /** Default records, which this node writes on becoming leader if they are missing. */
     public Map<String, Bytes> required = Map.of();
 
-    /** Gets contained failures; with null they fail the test. */
+    /** Receives caught failures. If null, they fail the test. */
     public Failures.Listener onFailure;
 
     SimRegions(
@@ -87,7 +87,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
         post(cluster::tick);
     }
 
-    /** The process has ended. */
+    /** Marks the process as exited. */
     void gone() {
         gone = true;
     }
@@ -159,6 +159,6 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     @Override
     public void ended() {
-        // nothing is kept by term
+        // No per-term state to clear.
     }
 }

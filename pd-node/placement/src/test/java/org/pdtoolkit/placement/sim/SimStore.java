@@ -16,7 +16,9 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 
-/** The replicated state itself: revisions, transactions, leases, history. No faults here. */
+/**
+ * The simulated replicated state: revisions, transactions, leases and history. Injects no faults.
+ */
 public final class SimStore {
     private final World world;
     private final NavigableMap<Bytes, KeyValue> pairs = new TreeMap<>();
@@ -27,10 +29,10 @@ public final class SimStore {
     private long compactedRevision;
     private long nextLease = 1_000;
 
-    /** Writes so far, to be asserted. */
+    /** Number of writes so far, for assertions. */
     public long writes;
 
-    /** A read of more keys is refused, as the real store refuses one of too many bytes. */
+    /** Reads of more keys are rejected, mimicking the real store's response size limit. */
     public int responseKeysMax = Integer.MAX_VALUE;
 
     private static final class LeaseState {
@@ -58,7 +60,7 @@ public final class SimStore {
         return pairs;
     }
 
-    /** Hears of every revision until it says that it has heard enough. */
+    /** Receives every revision until the listener unsubscribes through its return value. */
     interface Listener {
         boolean accept(long revision, List<WatchListener.Event> events);
     }
@@ -184,7 +186,7 @@ public final class SimStore {
     }
 
     /**
-     * @param wanted 0 for any
+     * @param wanted the lease id, or 0 to generate one
      */
     ReplicatedKv.Lease grant(long wanted, long ttlSeconds) {
         long id = wanted == 0 ? nextLease++ : wanted;
@@ -223,7 +225,7 @@ public final class SimStore {
         return new ReplicatedKv.Lease(id, 0, revision);
     }
 
-    /** What the Raft leader does all the time. */
+    /** Revokes expired leases, as the Raft leader does continuously. */
     void expireLeases() {
         List<Long> over =
                 leases.entrySet().stream()
@@ -233,7 +235,9 @@ public final class SimStore {
         over.forEach(this::revoke);
     }
 
-    /** What a new Raft leader does once: it does not know how much of each lease was left. */
+    /**
+     * Restarts all lease TTLs, as a new Raft leader does because the remaining times are unknown.
+     */
     void refreshLeases() {
         for (LeaseState lease : leases.values()) {
             lease.expiryNanos = world.now() + lease.ttlSeconds * World.SECOND;

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 
-/** What one member's consensus thread has published last; stale while the process is paused. */
+/** The state last published by a member's consensus thread; stale while the process is paused. */
 public final class SimView implements Consensus {
     private final SimRaft raft;
     private final SimNode node;
@@ -14,7 +14,7 @@ public final class SimView implements Consensus {
     private boolean leading;
     private long quorumDeadlineNanos = Long.MIN_VALUE;
 
-    /** Set by an order to transfer; a new term clears it. */
+    /** Set by a leader transfer request and cleared by a new term. */
     private boolean fencedOff;
 
     SimView(SimRaft raft, SimNode node) {
@@ -47,7 +47,7 @@ public final class SimView implements Consensus {
         }
     }
 
-    /** From the order to transfer on, until a new term, nothing is certain. */
+    /** Invalidates the quorum deadline from a leader transfer request until the next term. */
     void fenceOff() {
         quorumDeadlineNanos = Long.MIN_VALUE;
         fencedOff = true;
@@ -59,7 +59,7 @@ public final class SimView implements Consensus {
         quorumDeadlineNanos = Long.MIN_VALUE;
     }
 
-    /** Check-quorum: a leader that no member answers for an election timeout follows again. */
+    /** CheckQuorum: a leader without responses for an election timeout becomes a follower. */
     void stepDownIfAlone() {
         if (leading
                 && !fencedOff
@@ -97,7 +97,7 @@ public final class SimView implements Consensus {
         return leading;
     }
 
-    /** Votes take no time here; the first entry of a term does. */
+    /** In this model voting is instant, but committing a term's first entry takes time. */
     @Override
     public long candidacy() {
         return leaderId == node.id && !leading ? term : 0;

@@ -3,7 +3,7 @@ package org.pdtoolkit.placement.sim;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/** Virtual time, one queue of events, one source of randomness. */
+/** The simulation's virtual clock, event queue and random generator. */
 public final class World {
     public static final long MILLI = 1_000_000L;
     public static final long SECOND = 1_000 * MILLI;
@@ -28,12 +28,12 @@ public final class World {
         random = new SplittableRandom(seed);
     }
 
-    /** True time; what a member's clocks show is its own affair. */
+    /** Returns the true time, from which the members' clocks may deviate. */
     public long now() {
         return nowNanos;
     }
 
-    /** How many runs are nested, which is how many threads are stalled in the middle of a call. */
+    /** Returns the nesting depth of runs, which equals the number of threads stalled in a call. */
     public int depth() {
         return depth;
     }
@@ -47,7 +47,7 @@ public final class World {
         queue.add(new Event(nowNanos + delayNanos, order++, task));
     }
 
-    /** From {@code least} until {@code bound}, nanoseconds. */
+    /** Returns a random duration from {@code least} up to {@code bound}, in nanoseconds. */
     public long between(long least, long bound) {
         return random.nextLong(least, bound);
     }
@@ -56,7 +56,7 @@ public final class World {
         return probability > 0 && random.nextDouble() < probability;
     }
 
-    /** Runs what is due in the next {@code nanos}; may be called from within an event. */
+    /** Runs the events due in the next {@code nanos}. May be called from within an event. */
     public void runFor(long nanos) {
         long until = nowNanos + nanos;
         depth++;

@@ -1,6 +1,6 @@
 /**
- * A deterministic cluster in one thread: virtual time, a model of the Raft group as its clients see
- * it, and a store behind it that may delay, lose and repeat nothing but answers. Start with {@code
+ * A deterministic, single-threaded cluster simulation: virtual time, a client-side model of the
+ * Raft group, and a store whose requests and responses may be delayed or lost. Start with {@code
  * SimCluster}.
  */
 package org.pdtoolkit.placement.sim;

@@ -55,7 +55,7 @@ class SlewedClockTest {
         SlewedClock clock = clock();
         long wall = START_MILLIS;
         for (int i = 1; i <= 1_000; i++) {
-            wall += 11; // A tenth fast.
+            wall += 11; // The wall clock runs 10% fast.
             clock.advance(i * 10 * MILLI, wall);
         }
         assertEquals(List.of(), jumps);

@@ -66,7 +66,10 @@ class TimestampOracleTest {
         assertEquals(Timestamps.of(199, 0), oracle.allocate(1));
     }
 
-    /** Four threads, the physical part moved under them: distinct, and growing in each thread. */
+    /**
+     * Four threads allocate while the physical part advances. Timestamps must be unique and
+     * increase in each thread.
+     */
     @Test
     void threadsNeverGetTheSameTimestamp() throws InterruptedException {
         int threads = 4;

@@ -9,7 +9,7 @@ import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * What the allocators of datacentres need of this member.
+ * The dependencies shared by the TSO allocators of this member.
  *
  * @param memberId id of this member
  */
@@ -22,7 +22,9 @@ public record AllocatorTools(
         EventSink events,
         Introducer introducer) {
 
-    /** Asks the PD leader, wherever it is; answers on the owner thread. */
+    /**
+     * Registers an allocator with the PD leader, local or remote. Completes on the owner thread.
+     */
     public interface Introducer {
         CompletableFuture<Introduction> introduce(String datacentre);
     }

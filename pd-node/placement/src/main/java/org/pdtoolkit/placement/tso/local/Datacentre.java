@@ -3,14 +3,14 @@ package org.pdtoolkit.placement.tso.local;
 import java.util.List;
 
 /**
- * A datacentre as the store has it.
+ * The persisted state of a datacentre.
  *
- * @param members ids of those that are there, ascending
- * @param suffix of its timestamps; 0 until the PD leader gives it one
- * @param holder member that holds the key of its allocator; 0 for none
- * @param holderRevision create revision of that key; names the holder's term
- * @param next member that alone may take the allocator over; 0 for any
- * @param windowEndNanos end of the allocator's timestamp window; 0 if there never was one
+ * @param members ids of its members, ascending
+ * @param suffix its timestamp suffix, or 0 until the PD leader assigns one
+ * @param holder the member that holds the allocator key, or 0
+ * @param holderRevision create revision of the allocator key, which identifies the holder's term
+ * @param next the only member that may take over the allocator, or 0 for any
+ * @param windowEndNanos end of the allocator's timestamp window, or 0 if none was saved
  */
 record Datacentre(
         String name,
@@ -21,7 +21,7 @@ record Datacentre(
         long next,
         long windowEndNanos) {
 
-    /** The same with these members. */
+    /** Returns a copy with the given members. */
     Datacentre of(List<Long> others) {
         return new Datacentre(name, others, suffix, holder, holderRevision, next, windowEndNanos);
     }

@@ -31,7 +31,7 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
         byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     }
 
-    /** Reads them with the values of their keys. Thread: as {@link OwnedKv}. */
+    /** Reads the datacentres from the KV store. Thread: owner. */
     static final class Reader {
         private final OwnedKv kv;
         private final KeyPath keys;
@@ -43,7 +43,9 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
             this.memberIdOf = memberIdOf;
         }
 
-        /** Linearizable; the answer is (datacentres, {@code null}) or ({@code null}, error). */
+        /**
+         * Reads all datacentres linearizably. The callback receives either the result or an error.
+         */
         void read(BiConsumer<Datacentres, KvException> then) {
             kv.txn(
                     List.of(),
@@ -63,12 +65,14 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
                     });
         }
 
-        /** The same in one plain read, without the members. */
+        /** Like {@link #read}, but with a single range request that omits the members. */
         void readAllocators(BiConsumer<Datacentres, KvException> then) {
             readAllocators(Op.Range.of(KeyRange.prefix(keys.localTso())), then);
         }
 
-        /** The same as of what this member has applied, see {@link OwnedKv#readHere}. */
+        /**
+         * Like {@link #readAllocators}, but reads the local store; see {@link OwnedKv#readHere}.
+         */
         void readAllocatorsHere(BiConsumer<Datacentres, KvException> then) {
             readAllocators(Op.Range.of(KeyRange.prefix(keys.localTso())).asSerializable(), then);
         }
@@ -128,7 +132,7 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
             return pair == null ? "" : pair.value().toUtf8();
         }
 
-        /** 0 for what is none. */
+        /** Parses an unsigned decimal number. Returns 0 if the string is invalid. */
         private static long number(String text) {
             try {
                 return Long.parseUnsignedLong(text);

@@ -30,20 +30,20 @@ import org.pdtoolkit.placement.tso.TimestampWindow;
 import org.pdtoolkit.placement.tso.Timestamps;
 
 /**
- * The PD leader's part in local timestamps. While no datacentre has an allocator there is none:
- * {@link #alone} holds, and global timestamps come straight from the oracle.
+ * The Global TSO allocator on the PD leader. Without Local TSO allocators, {@link #alone} is true
+ * and global timestamps come directly from the oracle.
  *
- * <p>Otherwise a range of global timestamps is taken from the oracle and every allocator is told to
- * pass its end. Each answers how far it had come. If none had reached the range, no other allocator
- * ever gives out any of it: it is larger than every local timestamp before, and smaller than every
- * one after. If one had, a later range is tried. So global timestamps need no suffix, and clients
- * that know nothing of suffixes may use them.
+ * <p>Otherwise the leader takes a range from the oracle and asks every local allocator to advance
+ * past its end. Each responds with its previous maximum. If none had reached the range, the range
+ * is larger than all earlier local timestamps and smaller than all later ones. If one had, the
+ * leader retries with a later range. Global timestamps therefore need no suffix, and work with
+ * clients that do not support suffixes.
  *
- * <p>Who has to be asked is the member that holds the key of an allocator. Its member claims the
- * key first, is introduced to the PD leader then, and serves only after that. So a linearizable
- * read of the keys at the beginning of a term, and one at each introduction, miss no allocator. An
- * allocator whose key is gone gives out nothing more, and all that it gave out lies in its window:
- * the oracle passes the window's end, and the datacentre is not waited for.
+ * <p>The leader contacts the members that hold allocator keys. A member first acquires the key,
+ * then registers with the PD leader, and only then serves. So one consistent read of the keys at
+ * the start of a term, and one per registration, find every allocator. An allocator whose key is
+ * gone has stopped, and all its timestamps lie within its window. The oracle advances past that
+ * window, and the leader no longer waits for the datacentre.
  *
  * <p>Thread: owner, except {@link #alone}.
  */
@@ -51,15 +51,17 @@ public final class GlobalAllocator implements Duty {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
 
-    /** Clients give up after about as long. */
+    /** Request timeout, about the same as the clients' timeout. */
     private static final long WAIT_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
-    /** The first range beyond an allocator that was ahead; each further try doubles it. */
+    /** Initial margin above a local allocator that was ahead. Doubles with each retry. */
     private static final long HEADROOM_MILLIS = 1;
 
     private static final int HEADROOM_DOUBLINGS_MAX = 9;
 
-    /** Tells a member to pass a timestamp; may be this one. Answers on the owner thread. */
+    /**
+     * Asks a member, possibly this one, to advance past a timestamp. Completes on the owner thread.
+     */
     public interface Passer {
         CompletableFuture<PdDatacentres.Passed> pass(long memberId, long timestamp);
     }
@@ -74,18 +76,18 @@ public final class GlobalAllocator implements Duty {
 
     private Term term;
 
-    /** Holder of each allocator that has to be asked, by datacentre. */
+    /** The member to synchronize with, by datacentre. */
     private final SortedMap<String, Long> asked = new TreeMap<>();
 
-    /** Suffixes that were written in this term, or may still be. */
+    /** Suffixes assigned in this term, including those whose write may still be applied. */
     private final Map<String, Integer> numbered = new HashMap<>();
 
-    /** Revision of the newest read that was heeded; an older one may come in later. */
+    /** Revision of the newest applied read. Older reads may complete later and are ignored. */
     private long heededRevision;
 
     private final Deque<Request> waiting = new ArrayDeque<>();
 
-    /** What the round under way is for; empty between rounds. */
+    /** The requests served by the current round; empty between rounds. */
     private List<Request> round = List.of();
 
     private int tries;
@@ -98,7 +100,7 @@ public final class GlobalAllocator implements Duty {
     private record Request(long count, long untilNanos, CompletableFuture<Long> answer) {}
 
     /**
-     * @param window of the global timestamps; entered and left with this duty
+     * @param window the global timestamp window, which starts and stops with this service
      */
     public GlobalAllocator(AllocatorTools tools, TimestampWindow window, Passer passer) {
         this.kv = tools.kv();
@@ -111,8 +113,8 @@ public final class GlobalAllocator implements Duty {
     }
 
     /**
-     * Whether the oracle may be used without asking anybody. To be read after a timestamp was taken
-     * from it: an allocator that is introduced meanwhile has to pass that one.
+     * Returns true if there are no local allocators, so that the oracle may be used directly. Check
+     * this after taking a timestamp: an allocator that registers later starts above that timestamp.
      */
     public boolean alone() {
         return alone;
@@ -133,14 +135,13 @@ public final class GlobalAllocator implements Duty {
         return window.firstValue(stored);
     }
 
-    /** Reads window and allocators at the same time: a failover takes no longer for them. */
+    /** Loads the window and the allocators concurrently, so that failover takes no longer. */
     @Override
     public void enter(Term entered, Consumer<String> done) {
         term = entered;
         heededRevision = 0;
         CompletableFuture<Datacentres> read = new CompletableFuture<>();
-        // A member that claims a key later than this member the leader's has to be introduced to
-        // it.
+        // A local read suffices: any later allocator must register with this leader.
         reader.readAllocatorsHere((found, error) -> complete(read, found, error));
         window.enter(
                 entered,
@@ -193,8 +194,8 @@ public final class GlobalAllocator implements Duty {
     }
 
     /**
-     * Asks from now on those who hold an allocator. Those who do no longer are asked until the
-     * oracle has passed their windows.
+     * Updates the set of allocators to synchronize with. An allocator without a holder stays in the
+     * set until the oracle has passed its window.
      */
     private CompletableFuture<Void> heed(Datacentres found) {
         if (found.revision() < heededRevision) {
@@ -260,7 +261,7 @@ public final class GlobalAllocator implements Duty {
         begin();
     }
 
-    /** Starts a round for all that wait, as far as one millisecond has room for them. */
+    /** Starts a round for as many waiting requests as fit in one physical millisecond. */
     private void begin() {
         if (!round.isEmpty() || waiting.isEmpty()) {
             return;
@@ -277,9 +278,9 @@ public final class GlobalAllocator implements Duty {
     }
 
     /**
-     * Takes a range from the oracle and has all allocators pass it.
+     * Takes a range from the oracle and asks all local allocators to advance past it.
      *
-     * @param above the range has to be larger than this
+     * @param above exclusive lower bound of the range
      */
     private void attempt(long above) {
         trying = true;
@@ -305,7 +306,7 @@ public final class GlobalAllocator implements Duty {
         window.moveToNow();
         long sum = mine.stream().mapToLong(Request::count).sum();
         long last = window.oracle().allocate(sum);
-        // As of this moment: an allocator that is introduced later has to pass this range anyway.
+        // A snapshot suffices: an allocator that registers later starts above this range.
         SortedMap<String, Long> targets = new TreeMap<>(asked);
         List<CompletableFuture<PdDatacentres.Passed>> answers =
                 targets.values().stream()
@@ -332,7 +333,9 @@ public final class GlobalAllocator implements Duty {
             largest = Math.max(largest, answer.join().largest().orElse(0));
         }
         if (!missing.isEmpty()) {
-            retry("not served where it was: " + String.join(", ", missing));
+            retry(
+                    "the Local TSO allocator has moved or stopped in datacentres: "
+                            + String.join(", ", missing));
         } else if (largest >= first) {
             int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
             attempt(largest + Timestamps.of(HEADROOM_MILLIS << doublings, 0));
@@ -355,7 +358,7 @@ public final class GlobalAllocator implements Duty {
         }
     }
 
-    /** Reads again who has to be asked, and tries again until the clients have given up. */
+    /** Reloads the allocators and schedules a retry. Fails the requests that have timed out. */
     private void retry(String reason) {
         long now = time.monotonicNanos();
         List<Request> late = new ArrayList<>();
@@ -408,13 +411,13 @@ public final class GlobalAllocator implements Duty {
         } else if (datacentre.suffix() == 0) {
             number(found, name, answer);
         } else {
-            // In this order: what the oracle has given out by now, the newcomer has to pass.
+            // Add the allocator first, then read the last timestamp, which it must start above.
             var unused = heed(found);
             answer.complete(new Introduction(datacentre.suffix(), window.oracle().last()));
         }
     }
 
-    /** Gives a datacentre a suffix that no other has, or may still get. */
+    /** Assigns a suffix that is neither stored nor being written for another datacentre. */
     private void number(Datacentres found, String name, CompletableFuture<Introduction> answer) {
         int largest = 0;
         for (Datacentre each : found.byName().values()) {
@@ -440,7 +443,11 @@ public final class GlobalAllocator implements Duty {
                     if (error != null) {
                         refuse(answer, PlacementError.STORE, error.getMessage());
                     } else if (!result.succeeded()) {
-                        refuse(answer, PlacementError.TXN_CONFLICT, "the suffix or the leader");
+                        refuse(
+                                answer,
+                                PlacementError.TXN_CONFLICT,
+                                "failed to assign a suffix: the leader changed or a"
+                                        + " suffix already exists");
                     } else {
                         events.accept(new PlacementEvent.DatacentreNumbered(name, suffix));
                         answer.complete(new Introduction(suffix, 0));

@@ -18,14 +18,14 @@ import org.pdtoolkit.placement.tso.Suffix;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
- * One datacentre's allocator on this member: campaigns for it, serves, gives it up.
+ * The Local TSO allocator of one datacentre on this member: campaigns, serves and steps down.
  *
- * <p>Members of the datacentre take it over at once when it is free, others only if none of them
- * does. Unlike PD leadership it does not follow the Raft leader and rests on the lease alone. A
- * winner saves its window, which lies above all that was given out before, and then asks the PD
- * leader to be introduced: from then on global timestamps respect it.
+ * <p>Members of the datacentre campaign as soon as the allocator is free; other members only after
+ * a delay. Unlike PD leadership, it is independent of the Raft leader and relies on the lease
+ * alone. The winner saves a window above all earlier timestamps and then registers with the PD
+ * leader, which from then on synchronizes global timestamps with it.
  *
- * <p>Thread: owner. Answers carry the attempt they belong to and are dropped when it is over.
+ * <p>Thread: owner. Each callback belongs to an attempt and is ignored once that attempt has ended.
  */
 final class LocalAllocator {
     /** As in PD: defaultAllocatorLeaderLease. */
@@ -35,10 +35,10 @@ final class LocalAllocator {
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
     private static final long UNKNOWN_NANOS = 1_000 * NANOS_PER_MILLI;
 
-    /** How long members of other datacentres leave a free allocator to those who are there. */
+    /** How long members of other datacentres wait before campaigning for a free allocator. */
     private static final long STRANGERS_WAIT_NANOS = 3_000 * NANOS_PER_MILLI;
 
-    /** A member that cannot serve for so long lets others try. */
+    /** Initialization timeout, after which the member releases the key. */
     private static final long ENTER_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
     private final AllocatorTools tools;
@@ -50,28 +50,28 @@ final class LocalAllocator {
     private Datacentre known;
     private long knownRevision;
 
-    /** Grows whenever what is under way is given up; answers of older attempts are dropped. */
+    /** Incremented when an attempt is abandoned; responses to older attempts are ignored. */
     private long attempt;
 
-    /** Whether a request of this attempt is under way and no term is held. */
+    /** Whether a campaign is in flight. */
     private boolean busy;
 
     private long nextNanos = Long.MIN_VALUE;
     private long freeSinceNanos = Long.MIN_VALUE;
     private long campaignStartNanos;
 
-    /** Not null while this member holds the key. */
+    /** Non-null while this member holds the allocator key. */
     private Term term;
 
     private LeaseReplacer keeper;
     private TimestampWindow window;
     private boolean serving;
 
-    /** Why this member did not serve the last time. */
+    /** The last logged reason for not serving. */
     private String reasonTold = "";
 
     /**
-     * @param publish takes what answers clients from now on, null for nothing
+     * @param publish receives the state for serving clients, or null when the allocator stops
      */
     LocalAllocator(AllocatorTools tools, String name, Consumer<LocalOffice> publish) {
         this.tools = tools;
@@ -98,19 +98,19 @@ final class LocalAllocator {
         clusterTime.stop();
     }
 
-    /** The datacentre as read from the store at {@code revision}. */
+    /** Updates the datacentre's state, as read from the KV store at {@code revision}. */
     void know(Datacentre datacentre, long revision) {
         known = datacentre;
         knownRevision = revision;
         tick();
     }
 
-    /** The window of this member's term if it has one; others may have to be asked to agree. */
+    /** Returns the initialized window of this member's term, or null. See also {@link #holds}. */
     TimestampWindow window() {
         return window != null && window.oracle() != null ? window : null;
     }
 
-    /** Whether this member holds the allocator beyond doubt. */
+    /** Returns whether this member holds the allocator key and its lease is still valid. */
     boolean holds() {
         return term != null && LocalOffice.holds(term, tools.time());
     }
@@ -133,7 +133,7 @@ final class LocalAllocator {
         } else if (serving && known.next() != 0 && known.next() != tools.memberId()) {
             stepDown(StepDownReason.HAND_OVER);
         } else if (!serving && now - campaignStartNanos > ENTER_NANOS_MAX) {
-            fail("the PD leader did not answer in time");
+            fail("timed out registering with the PD leader");
         } else {
             keeper.tick(now);
             window.tick();
@@ -168,7 +168,7 @@ final class LocalAllocator {
                 || now - freeSinceNanos >= STRANGERS_WAIT_NANOS;
     }
 
-    /** Removes a key of this member from a term that is over. */
+    /** Deletes this member's allocator key left over from an earlier term. */
     private void clear() {
         pause(RETRY_NANOS);
         Bytes key = tools.keys().allocator(name);
@@ -180,7 +180,7 @@ final class LocalAllocator {
                         (result, error) -> {});
     }
 
-    /** Being asked about a datacentre, the PD leader gives it a suffix. */
+    /** Registers the datacentre with the PD leader, which assigns it a suffix. */
     private void askForSuffix() {
         pause(UNKNOWN_NANOS);
         var unused =
@@ -198,7 +198,7 @@ final class LocalAllocator {
         busy = true;
         campaignStartNanos = tools.time().monotonicNanos();
         Bytes next = tools.keys().nextAllocator(name);
-        // Compared in the same transaction: an order to transfer may come at any time.
+        // Compare the next-leader key too, because a transfer may be requested at any time.
         Compare order =
                 known.next() == 0
                         ? Compare.absent(next)
@@ -285,7 +285,7 @@ final class LocalAllocator {
         tools.events()
                 .accept(new PlacementEvent.AllocatorElected(name, won.revision(), tookMillis));
         if (known.next() == tools.memberId()) {
-            // The order is carried out.
+            // The transfer is complete, so delete the next-leader key.
             Bytes next = tools.keys().nextAllocator(name);
             tools.kv()
                     .txn(
@@ -302,14 +302,16 @@ final class LocalAllocator {
         }
     }
 
-    /** Gives the key back, so that another member may try. */
+    /** Releases the key after a failed initialization, so that another member can campaign. */
     private void fail(String reason) {
         notReady(reason);
         stepDown(StepDownReason.PROMOTION_FAILED);
         pause(UNKNOWN_NANOS);
     }
 
-    /** Tells each reason once: until there is a PD leader it may be the same for long. */
+    /**
+     * Logs the reason unless it is unchanged, as it may be for as long as there is no PD leader.
+     */
     private void notReady(String reason) {
         if (!reason.equals(reasonTold)) {
             reasonTold = reason;
@@ -321,7 +323,7 @@ final class LocalAllocator {
         return String.valueOf(KvException.unwrapped(failure).getMessage());
     }
 
-    /** The order is the promise: nothing is answered from the first line on. */
+    /** Ends the term. Invalidates it first, so that no request is served during the later steps. */
     private void stepDown(StepDownReason reason) {
         attempt++;
         busy = false;

@@ -24,26 +24,24 @@ import org.pdtoolkit.placement.election.KeyWatch;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
- * The allocators of all datacentres on this member: follows the store, sets up an allocator for
- * each datacentre that has members and removes it with the last of them, and brings an allocator
- * home that members elsewhere had to take over.
+ * Manages the Local TSO allocators on this member. Watches the KV store, keeps one allocator per
+ * datacentre that has members, and requests an allocator back after a member of another datacentre
+ * took it over.
  *
  * <p>Thread: owner, except {@link #allocate}, {@link #holders} and {@link #locations}.
  */
 public final class LocalAllocators {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** Should a watch miss something, this finds it. */
+    /** Interval of the periodic reload, in case a watch misses a change. */
     private static final long READ_NANOS = 10_000 * NANOS_PER_MILLI;
 
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
-    /** How long an allocator stays where it was taken over once its own members are back. */
+    /** How long an allocator stays in another datacentre before a local member requests it back. */
     private static final long AWAY_NANOS = 10_000 * NANOS_PER_MILLI;
 
-    /**
-     * An order to transfer lives so long; no other member may take the allocator over meanwhile.
-     */
+    /** TTL of a transfer request. Until it expires, only the target may take over the allocator. */
     private static final long ORDER_SECONDS = 10;
 
     private final AllocatorTools tools;
@@ -53,7 +51,7 @@ public final class LocalAllocators {
     private final KeyWatch others;
     private final SortedMap<String, LocalAllocator> allocators = new TreeMap<>();
 
-    /** Since when a datacentre of this member is served from elsewhere. */
+    /** Since when a member of another datacentre has held this datacentre's allocator. */
     private long awaySinceNanos = Long.MIN_VALUE;
 
     private boolean running;
@@ -64,7 +62,7 @@ public final class LocalAllocators {
     /** Single writer: the owner. */
     private volatile Datacentres known = Datacentres.NONE;
 
-    /** What serves, by datacentre. Single writer: the owner, which replaces the whole map. */
+    /** The serving allocators, by datacentre. Copy-on-write; single writer: the owner. */
     private volatile Map<String, LocalOffice> offices = Map.of();
 
     public LocalAllocators(AllocatorTools tools, Consensus consensus) {
@@ -80,7 +78,7 @@ public final class LocalAllocators {
                 tools.kv(), KeyRange.prefix(prefix), this::changed, compacted -> openAgain());
     }
 
-    /** Does nothing where local timestamps are off. */
+    /** Starts watching the datacentres. Does nothing if Local TSO is disabled. */
     public void start() {
         if (tools.config().localTso()) {
             running = true;
@@ -102,11 +100,11 @@ public final class LocalAllocators {
         allocators.clear();
     }
 
-    // --- following the store
+    // --- watching the KV store
 
     private void changed(WatchListener.Event change) {
         boolean window = change.pair().key().toUtf8().endsWith("/timestamp");
-        // An allocator that is kept alive is written again and again.
+        // Each lease replacement rewrites the allocator key; that needs no reload.
         boolean kept =
                 change.type() == WatchListener.EventType.PUT
                         && change.pair().createRevision() != change.pair().modRevision();
@@ -161,7 +159,7 @@ public final class LocalAllocators {
         unused.forEach(allocators::remove);
     }
 
-    /** A member that was removed leaves its record behind. */
+    /** Filters out removed members, whose dc-location keys remain in the store. */
     private Datacentres withMembersOnly(Datacentres found) {
         Set<Long> ids = new HashSet<>();
         consensus.members().forEach(member -> ids.add(member.id()));
@@ -192,7 +190,7 @@ public final class LocalAllocators {
         offices = changed;
     }
 
-    /** Drives everything that depends on time. Every 25 ms or so. */
+    /** Runs periodic work. Called about every 25 ms. */
     public void tick() {
         if (!running) {
             return;
@@ -205,7 +203,7 @@ public final class LocalAllocators {
         bringHome(now);
     }
 
-    /** Orders the allocator of this member's datacentre back from members elsewhere. */
+    /** Requests this datacentre's allocator back if a member of another datacentre holds it. */
     private void bringHome(long now) {
         Datacentre home = known.byName().get(tools.config().datacentre());
         boolean away =
@@ -220,14 +218,14 @@ public final class LocalAllocators {
             awaySinceNanos = now;
         } else if (now - awaySinceNanos >= AWAY_NANOS) {
             awaySinceNanos = now;
-            // Another member of the datacentre may have been faster; then all is well.
+            // Ignore a conflict: another member of this datacentre may have requested it first.
             var unused = order(home.name(), tools.memberId());
         }
     }
 
-    // --- answering
+    // --- serving
 
-    /** Who serves each datacentre, by its name; 0 for none. Thread: any. */
+    /** Returns the id of the allocator's holder, or 0, by datacentre name. Thread: any. */
     public SortedMap<String, Long> holders() {
         SortedMap<String, Long> holders = new TreeMap<>();
         for (Datacentre each : known.byName().values()) {
@@ -238,7 +236,7 @@ public final class LocalAllocators {
         return holders;
     }
 
-    /** Where each member is that has said so, by its id. Thread: any. */
+    /** Returns the datacentre of each member that has published one, by member id. Thread: any. */
     public SortedMap<Long, String> locations() {
         SortedMap<Long, String> locations = new TreeMap<>();
         for (Datacentre each : known.byName().values()) {
@@ -278,7 +276,9 @@ public final class LocalAllocators {
                 .thenApply(all -> answer(passed, asked, names));
     }
 
-    /** Counts only those that still hold: another member may have been asked in their place. */
+    /**
+     * Builds the response from the allocators that this member still holds; others may have moved.
+     */
     private static Passed answer(
             List<CompletableFuture<Long>> passed, List<LocalAllocator> asked, List<String> names) {
         OptionalLong largest = OptionalLong.empty();
@@ -332,10 +332,7 @@ public final class LocalAllocators {
                         });
     }
 
-    /**
-     * Writes who alone may take the allocator over; the member that holds it sees that and gives it
-     * up.
-     */
+    /** Writes the next-leader key. The current holder sees the key and steps down. */
     private CompletableFuture<Void> order(String datacentre, long memberId) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         Bytes key = tools.keys().nextAllocator(datacentre);
@@ -360,7 +357,10 @@ public final class LocalAllocators {
                                                     answer.completeExceptionally(
                                                             new PlacementException(
                                                                     PlacementError.TXN_CONFLICT,
-                                                                    "a transfer is under way"));
+                                                                    "an allocator"
+                                                                            + " transfer is"
+                                                                            + " already in"
+                                                                            + " progress"));
                                                 } else {
                                                     answer.complete(null);
                                                 }

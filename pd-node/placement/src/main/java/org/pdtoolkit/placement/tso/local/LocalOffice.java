@@ -7,21 +7,23 @@ import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.tso.TimestampOracle;
 
 /**
- * What answers clients while this member serves a datacentre.
+ * State for serving clients while this member is a datacentre's Local TSO allocator.
  *
  * <p>Thread: any.
  */
 record LocalOffice(String datacentre, Term term, TimestampOracle oracle, TimeSource time) {
-    /** Of a lease of 3 s: more than two clocks can differ over its length. */
+    /** Safety margin that exceeds the drift between two clocks over a 3 s lease. */
     private static final long MARGIN_NANOS = 150_000_000L;
 
-    /** Whether no other member can serve the datacentre at the instant of the call. */
+    /**
+     * Returns whether the lease is still valid, so that no other member can serve the datacentre.
+     */
     static boolean holds(Term term, TimeSource time) {
         long deadline = term.leaseDeadlineNanos();
         return deadline != Long.MIN_VALUE && time.monotonicNanos() <= deadline - MARGIN_NANOS;
     }
 
-    /** Allocates and only then makes sure that this term could still give it out. */
+    /** Allocates timestamps, then checks that the term is still valid. */
     long allocate(long count) {
         if (holds(term, time)) {
             long timestamp = oracle.allocate(count);

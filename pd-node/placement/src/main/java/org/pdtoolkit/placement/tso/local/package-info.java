@@ -1,9 +1,9 @@
 /**
- * Timestamps of single datacentres (local TSO): an allocator for each, elected by a key on a lease,
- * and the agreement with them that global timestamps need while there are any.
+ * Local TSO: one allocator per datacentre, elected with a leased key, and the synchronization of
+ * global timestamps with these allocators.
  *
- * <p>May import what {@code placement.tso} may, and that package. Start with {@link
- * org.pdtoolkit.placement.tso.local.GlobalAllocator}, whose head says what keeps all timestamps in
- * order, then {@link org.pdtoolkit.placement.tso.local.LocalAllocator}. ADR 0007 has the argument.
+ * <p>May import {@code placement.tso} and its dependencies. Start with {@link
+ * org.pdtoolkit.placement.tso.local.GlobalAllocator}, which explains the ordering guarantee, then
+ * {@link org.pdtoolkit.placement.tso.local.LocalAllocator}. ADR 0007 has the safety argument.
  */
 package org.pdtoolkit.placement.tso.local;
