@@ -13,20 +13,20 @@
 
   <artifactId>pd-schedule</artifactId>
   <name>pd-schedule</name>
-  <description>Where regions and their peers belong: heartbeats and ticks in, operators and reasons out.</description>
+  <description>Region scheduling: turns heartbeats and ticks into operators and diagnostics.</description>
 
   <properties>
     <test.jvm.arguments>${test.jvm.computing}</test.jvm.arguments>
   </properties>
 
   <dependencies>
-    <!-- Only its byte type is used. -->
+    <!-- Only its Bytes class is used. -->
     <dependency>
       <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-api</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Immutable maps that change in logarithmic time. -->
+    <!-- Persistent maps with logarithmic-time updates. -->
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
@@ -34,7 +34,7 @@
   </dependencies>
 
   <profiles>
-    <!-- A build without tests makes no jars of tests, and must not look for one. -->
+    <!-- A build that skips tests produces no test jars, so it must not depend on one. -->
     <profile>
       <id>with-tests</id>
       <activation>
@@ -43,7 +43,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- org.pdtoolkit.mutation: tests on sources with a planted bug. -->
+        <!-- Provides org.pdtoolkit.mutation, which runs tests on sources with an injected bug. -->
         <dependency>
           <groupId>org.pdtoolkit</groupId>
           <artifactId>pd-raft</artifactId>

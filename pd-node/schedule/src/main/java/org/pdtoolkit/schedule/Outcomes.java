@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.operator.OperatorWatch;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 
-/** Tells the checker what became of operators, where that changes what it does next. */
+/** Notifies the region checkers of operator results that affect their next decision. */
 record Outcomes(RegionCheck check) implements OperatorWatch {
     @Override
     public void happened(Operator operator, OperatorEvent event) {

@@ -5,12 +5,13 @@ import java.util.Objects;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * What became of a report about a region.
+ * The result of processing a region heartbeat.
  *
- * @param region as it is kept now, or as it was reported if it was refused
- * @param before null: it was unknown; the same object as {@code region}: the report was no news
- * @param displaced others that had keys of it and are gone now
- * @param newer the known region that makes the report out of date; null: it was taken in
+ * @param region the cached region, or the reported region if the heartbeat was rejected
+ * @param before the previously cached region; null if there was none, and the same object as {@code
+ *     region} if nothing changed
+ * @param displaced the overlapping regions that were removed from the cache
+ * @param newer the cached region that makes the heartbeat stale; null if the heartbeat was accepted
  */
 public record RegionChange(Region region, Region before, List<Region> displaced, Region newer) {
     static RegionChange none(Region known) {
@@ -25,12 +26,12 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
         return newer != null;
     }
 
-    /** Whether anything is other than before. */
+    /** Returns whether the heartbeat changed the cached region. */
     public boolean any() {
         return !refused() && region != before;
     }
 
-    /** Whether keys or peers are other than before: only that is worth the disk. */
+    /** Returns whether the region's metadata changed. Only such changes need to be persisted. */
     public boolean ofMetadata() {
         return any()
                 && (before == null
@@ -41,7 +42,9 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
                         || !region.peers().equals(before.peers()));
     }
 
-    /** Whether clients would be told something else than before, and so followers have to know. */
+    /**
+     * Returns whether routing information changed, so that the region must be synced to followers.
+     */
     public boolean ofRouting() {
         return ofMetadata()
                 || (any()

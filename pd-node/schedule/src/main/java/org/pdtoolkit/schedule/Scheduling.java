@@ -23,18 +23,23 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * All of scheduling behind one face: what stores report goes in, commands for them come out.
+ * The facade of scheduling: accepts store and region heartbeats and produces commands for the
+ * stores.
  *
  * <p>Each stage reports its exceptions to {@link Failures}, and the other stages still run.
  *
- * <p>It lives as long as one term of the PD leader; the regions may be older. Thread: the owner of
- * the cluster.
+ * <p>An instance lasts for one term of the PD leader; the region cache may be older.
+ *
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Scheduling {
-    /** How often operators are looked after that no heartbeat has touched. */
+    /** Interval for checking operators whose regions have sent no heartbeat. */
     private static final long OPERATORS_MILLIS = 500;
 
-    /** The largest power of ten in a long. Users set up to 127 digits to ignore the flow. */
+    /**
+     * The largest decimal exponent that fits in a long. Users set {@code flow-round-by-digit} as
+     * high as 127 to ignore flow changes.
+     */
     private static final int LONG_DIGITS = 18;
 
     private static final String OPERATORS = "operators";
@@ -53,7 +58,10 @@ public final class Scheduling {
     private long nextOperators;
 
     /**
-     * @param cluster knows the time already: what is to be awaited counts from now
+     * Creates the scheduling state for one term.
+     *
+     * @param cluster its clock must already be set, because initial delays start at the current
+     *     time
      */
     public Scheduling(Cluster cluster) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -77,12 +85,12 @@ public final class Scheduling {
         return operators;
     }
 
-    /** Looks after single regions. */
+    /** Returns the patrol, which runs the checkers on individual regions. */
     public Patrol patrol() {
         return patrol;
     }
 
-    /** Look after the balance between stores. */
+    /** Returns the schedulers, which balance load between stores. */
     public Schedulers schedulers() {
         return schedulers;
     }
@@ -95,27 +103,30 @@ public final class Scheduling {
         return splitScatter;
     }
 
-    /** Knows which stores are ready to serve or to go. */
+    /** Returns the tracker that decides when a store changes its node state. */
     public StoreLife storeLife() {
         return storeLife;
     }
 
-    /** Brings back regions that have lost most of their voters. */
+    /** Returns the controller that recovers regions which have lost a majority of their voters. */
     public UnsafeRecovery recovery() {
         return recovery;
     }
 
-    /** Has somebody hear all that is passed over from now on: a hundred thousand a second. */
+    /**
+     * Sets the listener for skipped stores and regions. The listener is called up to 100,000 times
+     * a second.
+     */
     public void trail(Trail heard) {
         trail = heard;
     }
 
     /**
-     * Does what is due.
+     * Runs all periodic work that is due.
      *
      * @param now monotonic milliseconds
-     * @param enough whether regions have been checked for so long that heartbeats should have their
-     *     turn: a process that has just started needs a hundred times as long for one
+     * @param enough returns true when the patrol has used up its time and must yield to heartbeats;
+     *     checking a region is 100 times slower just after process start
      */
     public void tick(long now, BooleanSupplier enough) {
         cluster.now(now);
@@ -135,8 +146,8 @@ public final class Scheduling {
     }
 
     /**
-     * Lets schedulers go on that waited for operators to end. To be called after heartbeats; all
-     * else that is due waits for {@link #tick}.
+     * Resumes schedulers that were waiting for operators to finish. Call this after processing
+     * heartbeats; all other periodic work waits for {@link #tick}.
      *
      * @param now monotonic milliseconds
      */
@@ -148,9 +159,10 @@ public final class Scheduling {
     }
 
     /**
-     * Takes in what a store reports of a region that it leads.
+     * Processes a region heartbeat.
      *
-     * @return what that changed; {@link RegionChange#refused()} if the report is out of date
+     * @return the change to the cache; {@link RegionChange#refused()} is true if the heartbeat is
+     *     stale
      */
     public RegionChange regionHeartbeat(Region report) {
         RegionIndex regions = cluster.regions();
@@ -164,7 +176,7 @@ public final class Scheduling {
                 regions.isNews(region, flowUnit())
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
-        // The index has changed, so the caller must get the change whatever fails from here on.
+        // The index has changed, so the change must be returned even if a later stage fails.
         try {
             cluster.hot().regionReported(region);
         } catch (RuntimeException e) {
@@ -182,7 +194,7 @@ public final class Scheduling {
         return change;
     }
 
-    /** Bytes read and written are news only as other multiples of this. */
+    /** Returns the unit to which read and written bytes are rounded before they are compared. */
     private long flowUnit() {
         long unit = 1;
         long digits = cluster.settings().count(Setting.FLOW_ROUND_BY_DIGIT);
@@ -192,7 +204,7 @@ public final class Scheduling {
         return unit;
     }
 
-    /** Takes in what a store reports of itself; false when the store is unknown. */
+    /** Processes a store heartbeat. Returns false if the store is unknown. */
     public boolean storeHeartbeat(long storeId, StoreStats stats) {
         Store store = cluster.stores().get(storeId);
         if (store == null) {
@@ -203,7 +215,7 @@ public final class Scheduling {
         return true;
     }
 
-    /** What stores are to be told, in this order; each command is handed out once. */
+    /** Removes and returns the pending commands, in the order in which they must be sent. */
     public List<Command> takeCommands() {
         return operators.takeCommands();
     }

@@ -20,10 +20,10 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Small clusters from short texts. A region is written as its peers by store: {@code {1*,2,3L}} has
- * its leader on store 1 and a learner on store 3; {@code I} and {@code D} are an incoming and a
- * demoting voter, {@code w} a witness, {@code p} pending, {@code d} reported down. A peer has the
- * id of its store.
+ * Builds small clusters from a compact notation. A region is written as the stores of its peers:
+ * {@code {1*,2,3L}} has its leader on store 1 and a learner on store 3. The suffixes {@code I} and
+ * {@code D} mark an incoming and a demoting voter, {@code w} a witness, {@code p} a pending peer,
+ * and {@code d} a down peer. A peer's id equals its store id.
  */
 public final class Fixture {
     private static final long GIB = 1L << 30;
@@ -32,8 +32,8 @@ public final class Fixture {
     private Fixture() {}
 
     /**
-     * An empty cluster whose new peers get the ids 1001, 1002 and so on, and whose stores take in
-     * and give away 60 peers a minute.
+     * Creates an empty cluster. New peers get ids from 1001 up, and the store limits are 60 peers
+     * per minute.
      */
     public static Cluster cluster() {
         AtomicLong ids = new AtomicLong(1_000);
@@ -46,7 +46,7 @@ public final class Fixture {
         return cluster;
     }
 
-    /** Adds a store of 100 GiB, 90 of them free, that has just sent its heartbeat. */
+    /** Adds a store with 90 of 100 GiB free that has just sent a heartbeat. */
     public static Store store(Cluster cluster, long id, Map<String, String> labels) {
         Store store = new Store(StoreInfo.of(id, "store" + id, labels));
         store.heartbeat(StoreStats.ofSpace(100 * GIB, 90 * GIB, 10 * GIB), cluster.now());
@@ -61,7 +61,7 @@ public final class Fixture {
         }
     }
 
-    /** A region of all keys, 10 MiB large. */
+    /** Creates a 10 MiB region that covers all keys. */
     public static Region region(long id, String peers) {
         return region(id, "", "", peers);
     }
@@ -93,7 +93,10 @@ public final class Fixture {
                 .build();
     }
 
-    /** A region is written to for some minutes; after three of them it is hot, if that is much. */
+    /**
+     * Reports write load on a region for some minutes. A high load makes the region hot after three
+     * minutes.
+     */
     public static void writes(Cluster cluster, long regionId, long mibPerSecond, int minutes) {
         long bytes = mibPerSecond * 60 << 20;
         Region region = cluster.regions().get(regionId);

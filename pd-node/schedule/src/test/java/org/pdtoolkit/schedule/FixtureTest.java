@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.region.Region;
 
 class FixtureTest {
     @Test
-    void theMarksOfAPeerAreRead() {
+    void parsesPeerSuffixes() {
         Region region = Fixture.region(7, "{11*,2p,3Ld,4I,5Dw}");
         assertEquals(11, region.leader().storeId());
         assertTrue(region.isPending(2));

@@ -20,8 +20,8 @@ import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * The work of a scheduling tick with 100 and with 1,000 stores, counted in stores examined and
- * bytes allocated. Growth by n log n is a factor of 15, quadratic growth one of 100.
+ * Measures a scheduling tick with 100 and with 1,000 stores, in stores examined and bytes
+ * allocated. O(n log n) growth gives a factor of 15, and quadratic growth a factor of 100.
  */
 @Tag("slow")
 class ManyStoresTest {
@@ -29,12 +29,12 @@ class ManyStoresTest {
     private static final int REGIONS_PER_STORE = 6;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** Of the most expensive tick. */
+    /** The cost of the most expensive tick. */
     private record Cost(long examined, long bytes, long cpuMicros) {}
 
     /**
-     * Half of the stores form one zone and the rest two others. Each region has a peer in each
-     * zone, so the small zones are fuller and no move can change that: the search never succeeds.
+     * Puts half of the stores in one zone and the rest in two others. Each region has a peer in
+     * each zone, so the small zones are fuller and the search for a balancing move never succeeds.
      */
     private static Scheduling unevenZones(int stores) {
         Cluster cluster = Fixture.cluster();

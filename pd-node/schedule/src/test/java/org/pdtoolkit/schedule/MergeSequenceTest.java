@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 
-/** Plays the heartbeats that TiKV sends during a merge, and checks the commands in between. */
+/** Replays the heartbeats that TiKV sends during a merge, and checks the commands in between. */
 class MergeSequenceTest {
     private final Cluster cluster = Fixture.cluster();
     private final Scheduling scheduling;

@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Stores that do at once what they are told, and report it. They count what it costs, and which
- * regions come back to a store that they have left.
+ * Fake stores that execute commands immediately and report the result. They count the cost of the
+ * moves, and the regions that return to a store they have left.
  */
 public final class ObedientStores {
     private static final long MIB = 1L << 20;
@@ -34,12 +34,12 @@ public final class ObedientStores {
         this.operators = operators;
     }
 
-    /** From now on they leave every region whole, as a store with a full disk does. */
+    /** Makes the stores ignore split commands from now on, as a store with a full disk does. */
     void splitNoMore() {
         splits = false;
     }
 
-    /** Carries out all that is to be done, and what follows from it. */
+    /** Executes all pending commands, and the commands that follow from them. */
     public void obey() {
         for (List<Command> all = operators.takeCommands();
                 !all.isEmpty();
@@ -79,7 +79,7 @@ public final class ObedientStores {
         return changed;
     }
 
-    /** Every store that is up tells how full it is. */
+    /** Sends a heartbeat with the disk usage of every store that is up. */
     public void report(long capacityMib) {
         for (Store store : cluster.stores().all()) {
             long used = cluster.regions().on(store.id()).sizeMib();
@@ -101,7 +101,9 @@ public final class ObedientStores {
         return leadersMoved;
     }
 
-    /** Peers that were put where their region had been before. */
+    /**
+     * Returns the number of peers that were added on a store that their region had left earlier.
+     */
     public int comebacks() {
         return comebacks;
     }

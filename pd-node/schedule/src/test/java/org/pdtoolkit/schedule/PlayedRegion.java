@@ -15,8 +15,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 
 /**
- * The store's side of one region, by the rules of TiKV's raftstore: what is out of date or against
- * them is ignored. It does not ask whether a quorum is left; that is for the test to find out.
+ * Simulates one region on the store side, following TiKV's raftstore: stale and invalid commands
+ * are ignored. It does not check that a quorum remains; the test must do that.
  */
 public final class PlayedRegion {
     private final Map<Long, Peer> peers = new TreeMap<>();
@@ -27,7 +27,9 @@ public final class PlayedRegion {
     private long confVer;
 
     /**
-     * @param alive whether a store answers
+     * Creates a simulated region.
+     *
+     * @param alive returns whether a store is reachable
      */
     public PlayedRegion(Region first, LongPredicate alive) {
         this.first = first;
@@ -37,7 +39,7 @@ public final class PlayedRegion {
         confVer = first.epoch().confVer();
     }
 
-    /** Its keys after a split or a merge. */
+    /** Sets the key range after a split or a merge. */
     public void keys(KeySpan span, long version, long sizeMib) {
         first =
                 first.toBuilder()
@@ -68,9 +70,9 @@ public final class PlayedRegion {
     }
 
     /**
-     * Obeys, if it can.
+     * Executes the command if it is valid.
      *
-     * @param copied when a new peer has its data
+     * @param copied the time at which a new peer will have its data
      * @return whether anything changed
      */
     public boolean obey(Command command, long now, long copied) {
@@ -96,7 +98,7 @@ public final class PlayedRegion {
         return changes.size() == 1 ? changeOne(changes.get(0), copied) : enterJoint(changes);
     }
 
-    /** Somebody else leads, if that peer can. */
+    /** Moves the leader to the store, if its peer is eligible. */
     public boolean lead(long storeId, long now) {
         Peer next = peers.get(storeId);
         if (storeId == leader || next == null || next.isLearner() || pending(next, now)) {
@@ -181,7 +183,10 @@ public final class PlayedRegion {
         return peers.values().stream().anyMatch(peer -> peer.role().joint());
     }
 
-    /** Whether writes go through: most of the voters answer, of the old and of the new ones. */
+    /**
+     * Returns whether writes can commit: majorities of both the old and the new voters are
+     * reachable.
+     */
     public boolean quorum(long now) {
         return majority(PeerRole.DEMOTING_VOTER, now) && majority(PeerRole.INCOMING_VOTER, now);
     }

@@ -8,18 +8,18 @@ import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 
 /**
- * Placement rules as text: {@code 3 [z1+z2] /zone,rack !zone; 1 learner} asks for three voters in
- * zones z1 and z2, spread by zone and rack with {@code zone} as isolation level, and for a learner.
- * {@code 1 witness} asks for a voter without data.
+ * A compact notation for placement rules. {@code 3 [z1+z2] /zone,rack !zone; 1 learner} means three
+ * voters in zones z1 and z2, with the location labels zone and rack and the isolation level {@code
+ * zone}, plus one learner. {@code 1 witness} means one voter without data.
  */
 public final class RuleNotation {
-    /** Labels by the first letter of their values. */
+    /** Label names, keyed by the first letter of their values. */
     private static final Map<String, String> LABELS =
             Map.of("z", "zone", "r", "rack", "h", "host", "t", "type", "i", "id");
 
     private RuleNotation() {}
 
-    /** Rules r0, r1 and so on of the group {@code pd}, for all keys. */
+    /** Parses rules r0, r1 and so on, which are in group {@code pd} and cover all keys. */
     public static List<Rule> of(String texts) {
         List<Rule> rules = new ArrayList<>();
         for (String text : texts.split(";", -1)) {
@@ -72,7 +72,7 @@ public final class RuleNotation {
         };
     }
 
-    /** Labels of a store from a text such as {@code z1h2}. */
+    /** Parses store labels from a string such as {@code z1h2}. */
     public static Map<String, String> labels(String places) {
         Map<String, String> labels = new TreeMap<>();
         for (String place : places.split("(?<=\\d)(?=[a-z])", -1)) {

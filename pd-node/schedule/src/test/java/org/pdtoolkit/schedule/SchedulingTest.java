@@ -22,7 +22,7 @@ class SchedulingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aWitnessThatBecameAFullPeerStaysOneForAWhile(boolean joint) {
+    void aFormerWitnessIsNotSwitchedBackImmediately(boolean joint) {
         Cluster cluster = Fixture.cluster();
         cluster.settings(
                 cluster.settings()

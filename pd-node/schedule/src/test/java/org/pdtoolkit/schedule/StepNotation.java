@@ -16,9 +16,9 @@ import org.pdtoolkit.schedule.operator.TransferLeader;
 import org.pdtoolkit.schedule.region.Peer;
 
 /**
- * Steps in short: {@code AL4 ENTER{+4 -1} TL1>4 LEAVE RP1} adds a learner on store 4, gives it the
- * vote of store 1, moves the leader and removes the old peer. {@code PL4} promotes alone; {@code
- * LEAVE{-1}} ends a joint state that another operator began.
+ * A compact notation for steps. {@code AL4 ENTER{+4 -1} TL1>4 LEAVE RP1} adds a learner on store 4,
+ * promotes it and demotes store 1, transfers the leader, and removes the old peer. {@code PL4} is a
+ * single promotion, and {@code LEAVE{-1}} leaves a joint state that another operator entered.
  */
 public final class StepNotation {
     private StepNotation() {}

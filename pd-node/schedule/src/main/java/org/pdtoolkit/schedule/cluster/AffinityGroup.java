@@ -6,11 +6,12 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Regions that are to lie together, with their voters on the same stores and their leaders on one.
+ * A group of co-located regions: their voters are on the same stores and their leaders on one
+ * store.
  *
- * @param createdSeconds unix time
- * @param leader store of the leaders; 0: not decided yet
- * @param voters stores of all voters by id; none: not decided yet
+ * @param createdSeconds Unix time
+ * @param leader the store of the leaders; 0 if not decided yet
+ * @param voters the stores of all voters, sorted by id; empty if not decided yet
  */
 public record AffinityGroup(String id, long createdSeconds, long leader, List<Long> voters) {
     public AffinityGroup {
@@ -18,17 +19,17 @@ public record AffinityGroup(String id, long createdSeconds, long leader, List<Lo
         voters = voters.stream().sorted(Long::compareUnsigned).toList();
     }
 
-    /** Whether it is known where the regions are to lie. */
+    /** Returns whether the group's stores have been decided. */
     public boolean placed() {
         return leader != 0 && !voters.isEmpty();
     }
 
-    /** The same group on the stores where a region lies that has a leader. */
+    /** Returns this group with the placement of the given region, which must have a leader. */
     AffinityGroup at(Region region) {
         return new AffinityGroup(id, createdSeconds, region.leader().storeId(), voters(region));
     }
 
-    /** Whether a region lies where the group is. */
+    /** Returns whether the region's leader and voters are on the group's stores. */
     public boolean holds(Region region) {
         return region.leader() != null
                 && region.leader().storeId() == leader

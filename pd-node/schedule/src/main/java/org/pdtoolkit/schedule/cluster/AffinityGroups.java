@@ -17,27 +17,27 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * The groups of regions that lie together. Which regions are in a group is said by the label {@link
- * #LABEL}; where the group lies, by people or by the first of its regions that is as the placement
- * rules want it.
+ * Manages affinity groups. The region label {@link #LABEL} assigns regions to a group. The group's
+ * stores are set by an administrator, or taken from its first region that satisfies the placement
+ * rules.
  *
- * <p>As long as a group's stores are fine, its regions are moved there and balance leaves them
- * alone. While one of the stores has a trouble that may pass, they stay where they are. After ten
- * minutes of that, or at once if a store is down or leaves, they are balanced as any others until
- * the group has found new stores.
+ * <p>While a group's stores are healthy, its regions are moved to them and are excluded from
+ * balancing. While one of the stores is temporarily unavailable, the regions stay where they are.
+ * After ten minutes, or immediately if a store is down or being removed, the regions are balanced
+ * normally until the group has new stores.
  *
  * <p>Source: PD's {@code pkg/schedule/affinity}.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class AffinityGroups {
-    /** Label of a region: id of its group. */
+    /** The region label whose value is the id of the region's group. */
     public static final String LABEL = RegionLabels.AFFINITY_GROUP;
 
     private static final long PATIENCE_MILLIS = 600_000;
     private static final long INTERVAL_MILLIS = 10_000;
 
-    /** A region is split although it is in a group from this many times the merged size on. */
+    /** A region in a group may split once it reaches this multiple of the maximum merge size. */
     private static final long SPLIT_FACTOR = 4;
 
     private static final long SPARE_MIB = 10;
@@ -48,13 +48,13 @@ public final class AffinityGroups {
         LOST
     }
 
-    /** A group at this moment. */
+    /** The runtime state of a group. */
     private static final class Standing {
         private AffinityGroup group;
         private Stores stores = Stores.IN_TROUBLE;
         private long lostAt;
 
-        /** Those that were looked at: whether they lie where the group is. */
+        /** For each checked region, whether it is on the group's stores. */
         private final Map<Long, Boolean> regions = new HashMap<>();
 
         private Standing(AffinityGroup group, long lostAt) {
@@ -81,11 +81,11 @@ public final class AffinityGroups {
     }
 
     /**
-     * What is shown of a group.
+     * A group's state as shown in the API.
      *
-     * @param ranges how many key ranges belong to it
-     * @param regions how many of its regions were looked at
-     * @param fitting how many of them lie where the group is
+     * @param ranges the number of key ranges in the group
+     * @param regions the number of its regions that have been checked
+     * @param fitting the number of checked regions that are on the group's stores
      */
     public record View(
             AffinityGroup group, boolean followed, int ranges, int regions, int fitting) {}
@@ -100,7 +100,7 @@ public final class AffinityGroups {
         this.cluster = cluster;
     }
 
-    /** The label rule that says which keys belong to a group. */
+    /** Returns the id of the label rule that holds the group's key ranges. */
     public static String ruleId(String id) {
         return LABEL + "/" + id;
     }
@@ -120,9 +120,9 @@ public final class AffinityGroups {
     }
 
     /**
-     * Lets a group follow what is stored of it.
+     * Updates a group from its stored record.
      *
-     * @param stored null: it is deleted
+     * @param stored null if the group was deleted
      */
     public void follow(String id, AffinityGroup stored) {
         Standing standing = groups.get(id);
@@ -145,13 +145,15 @@ public final class AffinityGroups {
         return groups.isEmpty() ? null : groups.get(cluster.labels().value(region, LABEL));
     }
 
-    /** Whether balance has to leave a region alone, because it is in a group with a place. */
+    /**
+     * Returns whether the region is excluded from balancing because its group has usable stores.
+     */
     public boolean binds(Region region) {
         Standing standing = of(region);
         return standing != null && standing.group.placed() && !standing.lost(cluster.now());
     }
 
-    /** The group of a region, which now counts as looked at; null when it is in none. */
+    /** Records the region as checked and returns its group, or null if it is in no group. */
     public AffinityGroup look(Region region) {
         Standing standing = of(region);
         if (standing == null) {
@@ -165,13 +167,13 @@ public final class AffinityGroups {
         return standing.stores == Stores.FINE && standing.group.placed();
     }
 
-    /** Whether the regions of a group are to be moved to its stores. */
+    /** Returns whether the group's regions should be moved to its stores. */
     public boolean followed(String id) {
         Standing standing = groups.get(id);
         return standing != null && followed(standing);
     }
 
-    /** People say that its stores are fine. */
+    /** Marks the group's stores as healthy at an administrator's request. */
     public void trust(String id) {
         Standing standing = groups.get(id);
         if (standing != null) {
@@ -179,14 +181,15 @@ public final class AffinityGroups {
         }
     }
 
-    /** The placement rules want its regions elsewhere: it has to find new stores. */
+    /** Invalidates the group's stores because they violate the placement rules. */
     public void release(String id) {
         groups.get(id).become(Stores.LOST, cluster.now());
     }
 
     /**
-     * Offers a group the place of one of its regions, which is as the placement rules want it. A
-     * group whose stores may be back soon only takes its own stores again, with any leader.
+     * Proposes the stores of a region that satisfies the placement rules as its group's stores. A
+     * group whose stores are only temporarily unavailable accepts just the same voters, with any
+     * leader.
      */
     public void offer(String id, Region region) {
         Standing standing = groups.get(id);
@@ -201,14 +204,14 @@ public final class AffinityGroups {
     }
 
     /**
-     * Returns the groups that have found a place which has to be stored. A group is returned until
-     * its record is written, so that a failed write is retried.
+     * Returns the groups whose newly chosen stores must be persisted. A group is returned until its
+     * record is written, so that a failed write is retried.
      */
     public List<AffinityGroup> unstored() {
         return decided.stream().map(id -> groups.get(id).group).toList();
     }
 
-    /** Looks after the stores every ten seconds. */
+    /** Checks the availability of the stores, at most once every ten seconds. */
     public void tick() {
         long now = cluster.now();
         if (groups.isEmpty() || now < nextLook) {
@@ -254,8 +257,8 @@ public final class AffinityGroups {
     }
 
     /**
-     * Which of a group's stores keep it from lying there, and why. A store that only takes no
-     * leaders is fine for its followers.
+     * Returns the group's unavailable stores with their reasons. A store that only rejects leaders
+     * is still available for followers.
      */
     public Map<Long, Reason> troubles(AffinityGroup group) {
         Map<Long, Reason> found = new TreeMap<>(Long::compareUnsigned);
@@ -271,7 +274,8 @@ public final class AffinityGroups {
     }
 
     /**
-     * Whether a store may not split a region by itself, because it would be merged again at once.
+     * Returns whether automatic splits of the region must be rejected, because the parts would be
+     * merged again immediately.
      */
     public boolean keepsWhole(Region region) {
         long mib = cluster.settings().count(Setting.MAX_AFFINITY_MERGE_REGION_SIZE);
@@ -283,12 +287,12 @@ public final class AffinityGroups {
                 && binds(region);
     }
 
-    /** By id. */
+    /** Returns all groups, ordered by id. */
     public List<View> all() {
         return groups.keySet().stream().map(this::get).toList();
     }
 
-    /** Null when there is none. */
+    /** Returns the group, or null if it does not exist. */
     public View get(String id) {
         Standing standing = groups.get(id);
         if (standing == null) {

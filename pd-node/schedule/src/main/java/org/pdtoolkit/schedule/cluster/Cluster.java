@@ -15,10 +15,10 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * The cluster as PD knows it. Checkers and schedulers read it; only heartbeats and operators of the
- * cluster change it.
+ * PD's view of the cluster. Checkers and schedulers read it; only heartbeats and administrators
+ * change it.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Cluster {
     private final RegionIndex regions;
@@ -39,14 +39,18 @@ public final class Cluster {
     private long now;
 
     /**
-     * @param chance seeded, so that a run can be repeated
+     * Creates a cluster without regions.
+     *
+     * @param chance a seeded generator, so that runs are reproducible
      */
     public Cluster(PeerIds ids, RandomGenerator chance) {
         this(new RegionIndex(), ids, chance);
     }
 
     /**
-     * @param regions known from before: of another leader, or from disk
+     * Creates a cluster with an existing region cache.
+     *
+     * @param regions regions synced from a previous leader or loaded from disk
      */
     public Cluster(RegionIndex regions, PeerIds ids, RandomGenerator chance) {
         this.regions = Objects.requireNonNull(regions, "regions");
@@ -64,12 +68,12 @@ public final class Cluster {
         return stores;
     }
 
-    /** How much each store may be asked to do. */
+    /** Returns the rate limits of the stores. */
     public StoreLimits limits() {
         return limits;
     }
 
-    /** Where the load is. */
+    /** Returns the hot peer statistics. */
     public HotPeers hot() {
         return hot;
     }
@@ -78,7 +82,10 @@ public final class Cluster {
         return settings;
     }
 
-    /** The standard placement rule goes with the replication settings. */
+    /**
+     * Replaces the settings, and updates the default placement rule to match the replication
+     * settings.
+     */
     public void settings(Settings changed) {
         rules = rules.following(settings, changed);
         settings = changed;
@@ -92,7 +99,7 @@ public final class Cluster {
         rules = changed;
     }
 
-    /** Labels of key ranges. */
+    /** Returns the region labels. */
     public RegionLabels labels() {
         return labels;
     }
@@ -101,17 +108,17 @@ public final class Cluster {
         labels = changed;
     }
 
-    /** Regions that lie together. */
+    /** Returns the affinity groups. */
     public AffinityGroups affinity() {
         return affinity;
     }
 
-    /** These ranges are being evened out by themselves: the usual balance leaves them out. */
+    /** Excludes key ranges from normal balancing, because they are balanced separately. */
     public void reserve(List<KeySpan> spans) {
         reserved = List.copyOf(spans);
     }
 
-    /** What is left of {@code spans} for the usual balance. */
+    /** Returns the parts of {@code spans} that are not reserved and may be balanced normally. */
     public List<KeySpan> unreserved(List<KeySpan> spans) {
         List<KeySpan> left = spans;
         for (KeySpan taken : reserved) {
@@ -120,7 +127,7 @@ public final class Cluster {
         return left;
     }
 
-    /** When stores split regions by themselves. */
+    /** Returns the thresholds at which stores split regions automatically. */
     public RegionSizes regionSizes() {
         return regionSizes;
     }
@@ -131,12 +138,12 @@ public final class Cluster {
         regions.enableBuckets(config.buckets());
     }
 
-    /** Whether nothing may be scheduled: people said so, or lost regions are being recovered. */
+    /** Returns whether scheduling is halted, by {@code halt-scheduling} or by unsafe recovery. */
     public boolean halted() {
         return recovering || settings.on(Setting.HALT_SCHEDULING);
     }
 
-    /** Whether regions are being recovered that have lost most of their voters. */
+    /** Returns whether unsafe recovery is running. */
     public boolean recovering() {
         return recovering;
     }
@@ -157,22 +164,22 @@ public final class Cluster {
         return chance;
     }
 
-    /** Monotonic milliseconds, as the last input said. */
+    /** Returns the time most recently set, in monotonic milliseconds. */
     public long now() {
         return now;
     }
 
-    /** Milliseconds since 1970, for what has to outlive this leadership. */
+    /** Returns the Unix time in milliseconds, for timestamps that outlive this term. */
     public long unix() {
         return now + unixAhead;
     }
 
-    /** Says which unix time it is now. */
+    /** Sets the current Unix time in milliseconds. */
     public void unix(long millis) {
         unixAhead = millis - now;
     }
 
-    /** Time never goes back. */
+    /** Advances the monotonic clock. Earlier times are ignored. */
     public void now(long millis) {
         now = Math.max(now, millis);
     }

@@ -5,22 +5,24 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Decides whether a store is proven to hold no peers, which is required before it becomes Tombstone
- * and before a tombstone is deleted. That the region cache shows none is no proof: after a restore,
- * a leader change or a lost region file the cache can be incomplete or stale.
+ * and before a tombstone is deleted. The region cache alone is not proof: after a restore, a leader
+ * change or a lost region file, the cache can be incomplete or stale.
  *
  * <p>An instance is valid for one decision, because it caches a scan of all regions.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class DrainCheck {
-    /** The evidence about one store. */
+    /** The result of the check for one store. */
     public enum Result {
         DRAINED,
         /** The region cache has peers on the store. */
         HAS_PEERS,
         /** The store is alive, and its last heartbeat counts regions that the cache lacks. */
         REPORTS_REGIONS,
-        /** This leader has neither heard the store nor waited long enough to call it silent. */
+        /**
+         * This leader has no heartbeat from the store, and the disconnect timeout has not passed.
+         */
         NOT_HEARD_YET,
         /** The store cannot confirm that it is empty, and some keys have no region heartbeat. */
         CACHE_INCOMPLETE
@@ -28,7 +30,7 @@ public final class DrainCheck {
 
     private final Cluster cluster;
 
-    /** Null until needed. */
+    /** Computed lazily; null until first used. */
     private Boolean coversAllKeys;
 
     public DrainCheck(Cluster cluster) {
@@ -48,7 +50,7 @@ public final class DrainCheck {
         if (!reportsNone && !store.removed() && !store.silent(cluster.now())) {
             return store.heardInTerm() ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
         }
-        // A store that no leader has ever heard was never the target of an operator.
+        // A store that never sent a heartbeat to any leader was never the target of an operator.
         boolean neverRan = !store.inherited() && !store.heardInTerm();
         return regions.reported() == regions.size() && (neverRan || coversAllKeys())
                 ? Result.DRAINED

@@ -6,17 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Contains failures during one term of the PD leader: unexpected exceptions, and stored records
+ * Isolates failures during one term of the PD leader: unexpected exceptions, and stored records
  * that cannot be read. Neither may stop the leader, because its successor would get the same input
  * and stop too.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Failures {
     /** Logs and counts failures. */
     public interface Listener {
         /**
-         * Called for an exception that was contained.
+         * Called for an exception that was caught.
          *
          * @param source the component that failed; one of a small fixed set of names
          */
@@ -37,7 +37,7 @@ public final class Failures {
      */
     public record InvalidRecord(String path, String reason, boolean blocksScheduling) {}
 
-    /** Without a listener nothing is contained, so that tests and simulations see every bug. */
+    /** The default listener rethrows, so that tests and simulations see every bug. */
     private Listener listener =
             (source, cause) -> {
                 if (cause instanceof Error error) {
@@ -54,7 +54,7 @@ public final class Failures {
     }
 
     /**
-     * Runs a task, and reports what it throws to the listener instead of the caller.
+     * Runs a task, and reports its exceptions to the listener instead of the caller.
      *
      * @return false if the task failed
      */
@@ -87,7 +87,10 @@ public final class Failures {
         }
     }
 
-    /** Like {@link #invalidRecord}, and stops checkers and schedulers for as long. */
+    /**
+     * Like {@link #invalidRecord}, but also stops checkers and schedulers until the record is
+     * fixed.
+     */
     public void blockingRecord(String path, String reason) {
         add(new InvalidRecord(path, reason, true));
     }

@@ -6,7 +6,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.TableKey;
 
-/** Whether what two neighbouring regions hold may be in one region. */
+/** Decides whether two adjacent regions may be merged. */
 public final class Neighbours {
     private static final String MERGE_OPTION = "merge_option";
     private static final String DENY = "deny";
@@ -14,8 +14,9 @@ public final class Neighbours {
     private Neighbours() {}
 
     /**
-     * False if they do not {@link #adjoin}, if a label says so, and for different tables unless
-     * {@code enable-cross-table-merge} is on.
+     * Returns whether the regions may be merged. Returns false if {@link #adjoin} fails, if a label
+     * denies merging, or if they belong to different tables and {@code enable-cross-table-merge} is
+     * off.
      */
     public static boolean mayMerge(Cluster cluster, Region one, Region other) {
         if (!adjoin(cluster, one, other)
@@ -32,8 +33,8 @@ public final class Neighbours {
     }
 
     /**
-     * Whether they are neighbours, and neither rules nor labels change between them. Only
-     * heartbeats of this term count: an older entry has a stale range and size.
+     * Returns whether the regions are adjacent, with no rule or label boundary between them. Both
+     * must have sent a heartbeat in this term, because an older entry has a stale range and size.
      */
     public static boolean adjoin(Cluster cluster, Region one, Region other) {
         if (!cluster.regions().reported(one) || !cluster.regions().reported(other)) {

@@ -3,13 +3,13 @@ package org.pdtoolkit.schedule.cluster;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
-/** The pool of all store, region and peer ids, as used by code that cannot wait. */
+/** Non-blocking access to the allocator of store, region and peer ids. */
 @FunctionalInterface
 public interface PeerIds {
-    /** In {@link #next()}: none can be had just now; try again on a later tick. */
+    /** Returned by {@link #next()} when no id is available; retry on a later tick. */
     long NONE = 0;
 
-    /** A fresh id, or {@link #NONE}. */
+    /** Returns a new id, or {@link #NONE}. */
     long next();
 
     /**

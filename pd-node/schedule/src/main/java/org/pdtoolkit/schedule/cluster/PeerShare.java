@@ -10,8 +10,9 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * How many peers of a range a store would have if all were spread as the rules want. The rules and
- * regions of a range are read once, so an instance serves one scheduling round.
+ * Computes how many peers of a key range a store would hold if they were evenly distributed under
+ * the placement rules. An instance caches each range's rules and regions, so it is valid for one
+ * scheduling round.
  */
 public final class PeerShare {
     private final Cluster cluster;
@@ -20,8 +21,10 @@ public final class PeerShare {
     private final Map<KeySpan, Map<Rule, Double>> demands = new HashMap<>();
 
     /**
-     * @param stores among which the peers are spread
-     * @param part {@code LEADER}, {@code LEARNER} or {@code FOLLOWER} for peers of every role
+     * Creates a calculator for one scheduling round.
+     *
+     * @param stores the stores among which the peers are distributed
+     * @param part {@code LEADER}, {@code LEARNER}, or {@code FOLLOWER} for peers of every role
      */
     public PeerShare(Cluster cluster, List<Store> stores, Part part) {
         this.cluster = cluster;

@@ -1,8 +1,8 @@
 package org.pdtoolkit.schedule.cluster;
 
 /**
- * Why a store or a region was passed over. The texts are those of PD's diagnosis; where PD has
- * none, they are in the same form.
+ * The reason why a store or a region was skipped. The strings match PD's diagnosis; reasons that PD
+ * lacks follow the same format.
  */
 public enum Reason {
     STORE_ALREADY_HAS_PEER("StoreAlreadyHasPeer"),
@@ -28,31 +28,31 @@ public enum Reason {
     REGION_NOT_REPLICATED("RegionNotReplicated"),
     REGION_NOT_MATCH_RULE("RegionNotMatchRule"),
     REGION_NO_LEADER("RegionNoLeader"),
-    /** It lies where the other regions of its group do. */
+    /** The region is pinned to the stores of its affinity group. */
     REGION_AFFINITY("RegionAffinity"),
     REGION_LABEL_REJECT("RegionLabelReject"),
     REGION_SEND_SNAPSHOT_THROTTLED("RegionSendSnapshotThrottled"),
-    /** Something is being done to it already. */
+    /** The region already has a running operator. */
     REGION_HAS_OPERATOR("RegionHasOperator"),
     REGION_NO_TARGET_STORE("RegionNoTargetStore"),
     NO_TARGET_REGION("NoTargetRegion"),
-    /** What is wanted would cost it its quorum, a replica or its leader now. */
+    /** The operator would cost the region its quorum, a replica or its leader. */
     REGION_AT_RISK("RegionAtRisk"),
-    /** Its replicas are as the rules ask. */
+    /** The region's replicas already satisfy the placement rules. */
     REGION_FITS("RegionFitsRules"),
     REGION_RECENTLY_SPLIT("RegionRecentlySplit"),
     REGION_RECENTLY_MERGED("RegionRecentlyMerged"),
-    /** Its store was asked to split it and did not. */
+    /** A split of the region was requested but did not happen. */
     REGION_NOT_SPLIT("RegionNotSplit"),
     REGION_TOO_LARGE("RegionTooLargeToMerge"),
-    /** It would be split again at once. */
+    /** The merged region would be split again immediately. */
     REGION_TOO_LARGE_AFTER_MERGE("RegionTooLargeAfterMerge"),
-    /** Rules, labels or tables change between the two. */
+    /** A rule, label or table boundary lies between the two regions. */
     REGION_BORDER("RegionBorder"),
     RECENTLY_STARTED("RecentlyStarted"),
     CHECKER_PAUSED("CheckerPaused"),
     SCHEDULING_HALTED("SchedulingHalted"),
-    /** Too little has been heard of the cluster since this leadership began. */
+    /** Too few regions have sent a heartbeat in this term. */
     NOT_PREPARED("NotPrepared"),
     SCHEDULE_LIMIT_REACHED("ScheduleLimitReached"),
     STORE_LIMIT_EXCEEDED("StoreLimitExceeded"),
@@ -68,7 +68,9 @@ public enum Reason {
         return text;
     }
 
-    /** Whether waiting is enough: the store itself is fine, only occupied or out of touch. */
+    /**
+     * Returns whether the reason is temporary: the store is only busy, throttled or disconnected.
+     */
     public boolean temporary() {
         return switch (this) {
             case STORE_DISCONNECTED,

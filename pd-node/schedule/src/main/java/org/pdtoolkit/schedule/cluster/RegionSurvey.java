@@ -22,18 +22,19 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Which regions are in a state that operators look for. Nothing is kept up to date for this with
- * each heartbeat: all regions are looked at when somebody asks, and the cluster goes on meanwhile.
+ * Finds and counts regions in abnormal states. Heartbeats do not maintain these statistics: each
+ * query scans a snapshot of all regions, without blocking the cluster.
  *
- * <p>Thread: taken by the owner of the cluster in constant time; then safe, immutable.
+ * <p>Thread: created in constant time by the thread that owns the cluster; then immutable and
+ * thread-safe.
  */
 public final class RegionSurvey {
     private static final long EMPTY_MIB = 1;
 
-    /** Instead of a label, see {@link Counts}. */
+    /** The key in {@link Counts} for regions that no location label isolates. */
     public static final String NOT_ISOLATED = "none";
 
-    /** A state of a region, with the name that PD's pages and metrics have for it. */
+    /** A region state, with its name in PD's HTTP API and metrics. */
     public enum Condition {
         MISS_PEER("miss-peer"),
         EXTRA_PEER("extra-peer"),
@@ -69,7 +70,7 @@ public final class RegionSurvey {
     private final List<String> labels;
     private final Set<Long> removing = new HashSet<>();
 
-    /** Those that keep replicas apart, as they are now; TiFlash stands beside them. */
+    /** Copies of the stores that count for isolation, which excludes TiFlash. */
     private final Map<Long, Store> stores = new HashMap<>();
 
     private RegionSurvey(Cluster cluster) {
@@ -92,7 +93,9 @@ public final class RegionSurvey {
         return new RegionSurvey(cluster);
     }
 
-    /** Regions in the state. What was not reported since this leadership began is left out. */
+    /**
+     * Returns the regions in the given state. Regions without a heartbeat in this term are omitted.
+     */
     public List<Region> regions(Condition condition) {
         List<Region> found = new ArrayList<>();
         regions.each(
@@ -105,19 +108,19 @@ public final class RegionSurvey {
     }
 
     /**
-     * How many regions there are of each sort.
+     * Region counts by state and by isolation level.
      *
-     * @param all in each state
-     * @param removing those of them that have a peer on a store that is being removed
-     * @param isolation by the location label that keeps all peers apart: the first one down to
-     *     which any two of them differ; under {@link #NOT_ISOLATED} where two share their place
+     * @param all the number of regions in each state
+     * @param removing the same, but only for regions with a peer on a store that is being removed
+     * @param isolation the number of regions by the highest-level location label that separates all
+     *     their peers; {@link #NOT_ISOLATED} if two peers share a location
      */
     public record Counts(
             Map<Condition, Integer> all,
             Map<Condition, Integer> removing,
             Map<String, Integer> isolation) {}
 
-    /** Counts all regions in one go. */
+    /** Computes all counts in one pass over the regions. */
     public Counts counts() {
         int[] all = new int[Condition.values().length];
         int[] leaving = new int[all.length];
@@ -151,7 +154,9 @@ public final class RegionSurvey {
         return named;
     }
 
-    /** Position of the label that keeps the peers apart; one too high when none does. */
+    /**
+     * Returns the index of the label that isolates the peers, or the number of labels if none does.
+     */
     private int isolation(Region region) {
         List<Peer> peers = region.peers();
         int last = labels.isEmpty() ? labels.size() : 0;

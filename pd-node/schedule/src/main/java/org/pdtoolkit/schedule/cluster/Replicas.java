@@ -9,11 +9,14 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
-/** Whether a region has the replicas that are asked for. */
+/** Checks whether a region has the required replicas. */
 public final class Replicas {
     private Replicas() {}
 
-    /** Nothing is missing, in surplus or in another role. Down and pending peers count as well. */
+    /**
+     * Returns whether no peer is missing, extra or in the wrong role. Down and pending peers count
+     * as present.
+     */
     public static boolean fullyReplicated(Cluster cluster, Region region) {
         if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
             return fit(cluster, region).satisfied();
@@ -23,8 +26,8 @@ public final class Replicas {
     }
 
     /**
-     * Which peer serves which rule. With placement rules off there is one rule, which asks for what
-     * the replication settings do.
+     * Matches the region's peers to its rules. If placement rules are disabled, a single rule is
+     * derived from the replication settings.
      */
     public static RegionFit fit(Cluster cluster, Region region) {
         List<Rule> rules =

@@ -12,8 +12,9 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
 /**
- * Adds up how much of a key range each kind of placement rule applies to. Thousands of rules differ
- * only in their ids and keys, so a store's share is computed once for each kind.
+ * Sums how much of a key range each kind of placement rule applies to. Thousands of rules may
+ * differ only in their ids and keys; they count as one kind, so a store's share is computed once
+ * per kind.
  */
 final class RuleDemand {
     private RuleDemand() {}

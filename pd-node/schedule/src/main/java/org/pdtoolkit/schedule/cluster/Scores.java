@@ -4,29 +4,31 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.store.Store;
 
-/** How loaded a store is, in numbers that balancing compares. More is fuller. */
+/** Computes the store scores that balancing compares. A higher score means a fuller store. */
 public final class Scores {
     private static final double WEIGHT_MIN = 1e-6;
     private static final double MIB = 1L << 20;
     private static final double GIB = 1L << 30;
 
-    /** v1: the score of a full store, above every sum of sizes. */
+    /** v1: the score of a full store, which exceeds any total region size. */
     private static final double FULL_V1 = 1L << 30;
 
-    /** v2: free GiB below which space decides the score, on small disks. */
+    /** v2: the minimum low-space threshold in GiB, which applies to small disks. */
     private static final double FREE_GIB_MIN = 50;
 
-    /** v2: how much shrinking space makes sizes count for more. */
+    /** v2: how strongly decreasing free space amplifies the region size. */
     private static final double SPACE_EFFECT = 256;
 
-    /** v2: what is added when no space is left. */
+    /** v2: the penalty added when no space is left. */
     private static final double FULL_V2 = 1e10;
 
     private Scores() {}
 
     /**
-     * @param delta leaders, or their MiB if {@code leader-schedule-policy} is {@code size}, that
-     *     are to be thought there in addition
+     * Returns the store's leader score.
+     *
+     * @param delta a hypothetical change in the leader count, or in MiB if {@code
+     *     leader-schedule-policy} is {@code size}
      */
     public static double leader(Cluster cluster, Store store, double delta) {
         StoreRegions regions = cluster.regions().on(store.id());
@@ -39,7 +41,9 @@ public final class Scores {
     }
 
     /**
-     * @param deltaMib region data that are to be thought there in addition
+     * Returns the store's region score.
+     *
+     * @param deltaMib a hypothetical change in the total region size
      */
     public static double region(Cluster cluster, Store store, double deltaMib) {
         boolean v2 = cluster.settings().text(Setting.REGION_SCORE_FORMULA_VERSION).equals("v2");
@@ -57,7 +61,7 @@ public final class Scores {
         double used = store.stats().usedBytes() / MIB;
         double highSpace = (1 - cluster.settings().ratio(Setting.HIGH_SPACE_RATIO)) * capacity;
         double lowSpace = (1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO)) * capacity;
-        // Stores compress, so a MiB of region takes less than a MiB of disk.
+        // Stores compress data, so 1 MiB of region size uses less than 1 MiB of disk.
         double compression = size == 0 || used == 0 ? 1 : size / used;
         double availableThen = available - delta / compression;
         if (availableThen >= highSpace) {
@@ -66,7 +70,7 @@ public final class Scores {
         if (availableThen <= lowSpace) {
             return FULL_V1 - availableThen;
         }
-        // A straight line between the ends of the two stages, so that the score never jumps.
+        // Interpolate linearly between the two stages, so that the score is continuous.
         double highSize = (used + available - highSpace) * compression;
         double lowSize = (used + available - lowSpace) * compression;
         double slope = (FULL_V1 - lowSpace - highSize) / (lowSize - highSize);
@@ -74,8 +78,9 @@ public final class Scores {
     }
 
     /**
-     * The average trails by minutes. A store that is being emptied would seem full for so long, and
-     * give away too much: of the average and the last report, the one against the move counts.
+     * Returns the moving average or the last reported free space, whichever discourages the move.
+     * The average lags by minutes, so a store that is being drained would otherwise appear full and
+     * lose too many regions.
      */
     private static double availableBytes(Store store, double delta) {
         double smooth = store.smoothAvailableBytes();

@@ -11,11 +11,11 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
 /**
- * Whether a store's state lets it give or take leaders and regions. Where a store is and which
- * rules it fits is not asked here.
+ * Checks whether a store's state allows it to be the source or target of leaders and regions.
+ * Location and placement rules are not checked here.
  */
 public final class StoreFilter {
-    /** A store label: the store is kept for what its value says. */
+    /** The store label that reserves a store for the use named by its value. */
     public static final String SPECIAL_USE = "specialUse";
 
     public static final String HOT_REGION_USE = "hotRegion";
@@ -23,7 +23,7 @@ public final class StoreFilter {
 
     private static final List<String> SPECIAL_USES = List.of(HOT_REGION_USE, RESERVED_USE);
 
-    /** A store with fewer regions is taken for one of a new cluster. */
+    /** A store with fewer regions is assumed to belong to a new cluster. */
     private static final int NEW_STORE_REGIONS = 100;
 
     private static final long NEW_STORE_AVAILABLE_BYTES = 8L << 30;
@@ -33,7 +33,7 @@ public final class StoreFilter {
         boolean rejects(Cluster cluster, Store store, Priority priority);
     }
 
-    /** A state in which a store is passed over, and what is then said. */
+    /** A state that excludes a store, and the reason that is reported. */
     private enum State {
         REMOVED(Reason.STORE_REMOVED, (c, s, p) -> s.removed()),
         REMOVING(Reason.STORE_REMOVING, (c, s, p) -> s.removing()),
@@ -61,7 +61,7 @@ public final class StoreFilter {
         }
     }
 
-    /** What a store is wanted for. The states are asked in the order they stand in. */
+    /** The intended use of a store. The states are checked in the listed order. */
     public enum Role {
         LEADER_SOURCE(State.REMOVED, State.DOWN, State.LEADER_OUT_PAUSED, State.DISCONNECTED),
         LEADER_TARGET(
@@ -83,7 +83,7 @@ public final class StoreFilter {
                 State.ADD_LIMIT,
                 State.SNAPSHOTS,
                 State.PENDING_PEERS),
-        /** A hot peer also needs a store that could lead. */
+        /** The target of a hot peer must also not have its leaders evicted. */
         HOT_REGION_TARGET(
                 State.REMOVED,
                 State.REMOVING,
@@ -94,7 +94,10 @@ public final class StoreFilter {
                 State.SNAPSHOTS,
                 State.PENDING_PEERS,
                 State.EVICTED),
-        /** Also for a witness: neither takes data in the ordinary way, so no limit is asked. */
+        /**
+         * Also used for witnesses. Neither case is an ordinary data move, so store limits do not
+         * apply.
+         */
         SCATTER_TARGET(State.REMOVED, State.REMOVING, State.DOWN, State.DISCONNECTED, State.BUSY);
 
         private final List<State> states;
@@ -106,7 +109,7 @@ public final class StoreFilter {
 
     private StoreFilter() {}
 
-    /** The first reason against the store; null when it passes. */
+    /** Returns the first reason to exclude the store, or null if it passes. */
     public static Reason check(Cluster cluster, Store store, Role role, Priority priority) {
         for (State state : role.states) {
             if (state.test.rejects(cluster, store, priority)) {
@@ -116,7 +119,7 @@ public final class StoreFilter {
         return null;
     }
 
-    /** As {@link #check}, but what passes by itself is no reason. */
+    /** Like {@link #check}, but ignores temporary states. */
     public static Reason checkLasting(Cluster cluster, Store store, Role role) {
         for (State state : role.states) {
             if (!state.reason.temporary() && state.test.rejects(cluster, store, Priority.LOW)) {
@@ -126,15 +129,19 @@ public final class StoreFilter {
         return null;
     }
 
-    /** Whether the store has been silent for so long that its peers are to be replaced. */
+    /**
+     * Returns whether the store has sent no heartbeat for {@code max-store-down-time}, so that its
+     * peers must be replaced.
+     */
     public static boolean down(Cluster cluster, Store store) {
         return store.silentMillis(cluster.now())
                 > cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
     }
 
     /**
-     * Whether too little of the disk is free for new peers. A store with few regions and some room
-     * never is: small disks of new clusters would else be full from the start.
+     * Returns whether the store has too little free space for new peers. A store with few regions
+     * and more than 8 GiB free is exempt; otherwise small disks in a new cluster would count as
+     * full from the start.
      */
     public static boolean lowSpace(Cluster cluster, Store store) {
         long capacity = store.stats().capacityBytes();
@@ -148,7 +155,7 @@ public final class StoreFilter {
                         < 1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
     }
 
-    /** Whether the store carries a label that operators set to keep leaders away. */
+    /** Returns whether the store has a label with the {@code reject-leader} property. */
     public static boolean rejectsLeaders(Cluster cluster, Store store) {
         List<String> rejected = cluster.settings().words(Setting.REJECT_LEADER_LABELS);
         if (rejected.isEmpty()) {
@@ -163,10 +170,10 @@ public final class StoreFilter {
     }
 
     /**
-     * The reason against a store that is kept for a special use, as the target of anything else;
-     * null when it passes.
+     * Returns the reason to exclude a target store that is reserved for a special use, or null if
+     * it passes.
      *
-     * @param allowed uses that fit what is wanted
+     * @param allowed the special uses that the caller accepts
      */
     public static Reason specialTarget(Store store, String... allowed) {
         String use = store.info().label(SPECIAL_USE);
@@ -174,7 +181,9 @@ public final class StoreFilter {
         return kept ? Reason.STORE_NOT_MATCH_RULE : null;
     }
 
-    /** As {@link #specialTarget} for a source; one that runs out of space may always give. */
+    /**
+     * Like {@link #specialTarget}, for a source store. A store that is low on space always passes.
+     */
     public static Reason specialSource(Cluster cluster, Store store, String... allowed) {
         return lowSpace(cluster, store) ? null : specialTarget(store, allowed);
     }

@@ -12,42 +12,42 @@ import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Sees when a store has done what its state asks for, and how far it is.
+ * Decides when a store is ready for its next node state, and tracks its progress.
  *
- * <p>It changes no store: what is due must be written down first, and is said again on the next
- * tick until that has been done.
+ * <p>This class does not modify stores. The caller must persist each transition first, and the
+ * transition is returned on every tick until then.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class StoreLife {
     /** Time between two calls of {@link #tick}. */
     public static final long TICK_MILLIS = 10_000;
 
     /**
-     * A store that was removed is forgotten so long after its last heartbeat: 30 days. One whose
-     * last heartbeat is not known stays.
+     * A tombstone store is deleted 30 days after its last heartbeat. A store whose last heartbeat
+     * is unknown is kept.
      */
     private static final long FORGET_MILLIS = 30L * 24 * 3_600_000;
 
-    /** With fewer regions a cluster is new, and its stores have nothing to wait for. */
+    /** A cluster with fewer regions is new, and its stores start serving immediately. */
     private static final int NEW_CLUSTER_REGIONS = 100;
 
-    /** A store is ready with this part of its share. */
+    /** A preparing store starts serving when it holds this fraction of its expected data. */
     private static final double ENOUGH = 0.9;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** What is to happen to a store. */
+    /** A state transition of a store. */
     public enum Step {
-        /** It becomes {@link NodeState#SERVING}. */
+        /** The store becomes {@link NodeState#SERVING}. */
         SERVE,
-        /** It becomes {@link NodeState#REMOVED}. */
+        /** The store becomes {@link NodeState#REMOVED}. */
         BURY,
-        /** Its record is deleted. */
+        /** The store's record is deleted. */
         FORGET
     }
 
-    /** A store and what is to happen to it. */
+    /** A store and the transition that is due for it. */
     public record Due(long storeId, Step step) {}
 
     private final Cluster cluster;
@@ -63,19 +63,19 @@ public final class StoreLife {
     }
 
     /**
-     * Whether it is time for {@link #tick}. It counts from when the cluster began to run here: a
-     * store that has just been put stays as it is for a while.
+     * Returns whether {@link #tick} is due. The first interval starts when this object is created,
+     * so a newly registered store keeps its state for a while.
      */
     public boolean due() {
         return cluster.now() - lastMillis >= TICK_MILLIS;
     }
 
     /**
-     * Looks at all stores.
+     * Checks all stores and returns the transitions that are due.
      *
-     * @param prepared whether most regions were reported since this leadership began; before that,
-     *     what a store holds is not known
-     * @param patrolMillis how long the last look at all regions took
+     * @param prepared whether most regions have sent a heartbeat in this term; until then the
+     *     contents of a store are unknown
+     * @param patrolMillis the duration of the last full patrol of the regions
      */
     public List<Due> tick(boolean prepared, long patrolMillis) {
         lastMillis = cluster.now();
@@ -120,7 +120,9 @@ public final class StoreLife {
         return Map.copyOf(held);
     }
 
-    /** Counts across terms, or a tombstone would only expire under a leader of 30 days. */
+    /**
+     * Measures across terms; otherwise a tombstone would expire only if one leader lasted 30 days.
+     */
     private boolean expired(Store store) {
         return store.lastHeartbeat() != Store.NEVER
                 && cluster.now() - store.lastHeartbeat() > FORGET_MILLIS;
@@ -144,13 +146,15 @@ public final class StoreLife {
         return track;
     }
 
-    /** Null when the store is neither preparing nor removing. */
+    /**
+     * Returns the store's progress, or null if the store is neither preparing nor being removed.
+     */
     public StoreProgress progress(long storeId) {
         Track track = tracks.get(storeId);
         return track == null || !busy(storeId, track) ? null : track.progress();
     }
 
-    /** Whether the store is still in the state that the track began in. */
+    /** Returns whether the store is still in the state in which tracking began. */
     private boolean busy(long storeId, Track track) {
         Store store = cluster.stores().get(storeId);
         NodeState state =
@@ -158,7 +162,9 @@ public final class StoreLife {
         return store != null && store.info().state() == state;
     }
 
-    /** The average over all stores that are busy with the action; null when there are none. */
+    /**
+     * Returns the average progress of all stores with the given action, or null if there are none.
+     */
     public StoreProgress progress(Action action) {
         List<StoreProgress> all =
                 tracks.keySet().stream()

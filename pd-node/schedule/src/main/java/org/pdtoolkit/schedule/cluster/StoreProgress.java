@@ -1,19 +1,19 @@
 package org.pdtoolkit.schedule.cluster;
 
 /**
- * How far a store is with taking in its share or giving away all it has.
+ * The progress of a store that is preparing or being removed.
  *
- * @param done between 0 and 1
- * @param secondsLeft {@link Double#MAX_VALUE} while that cannot be told
+ * @param done the completed fraction, from 0 to 1
+ * @param secondsLeft the estimated remaining time; {@link Double#MAX_VALUE} if unknown
  */
 public record StoreProgress(Action action, double done, double mibPerSecond, double secondsLeft) {
-    /** What the store is busy with. */
+    /** The operation in progress on the store. */
     public enum Action {
         PREPARING,
         REMOVING
     }
 
-    /** What is known of one store, a sample a tick. */
+    /** The progress samples of one store, one per tick. */
     static final class Track {
         private static final int SAMPLES_MAX = 1 + samples(7_200_000);
         private static final int SAMPLES_STANDARD = samples(600_000);
@@ -25,7 +25,9 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
         private StoreProgress progress;
 
         /**
-         * @param targetMib how much there is to take in or to give away
+         * Starts tracking a store.
+         *
+         * @param targetMib the total amount of data to move to or from the store
          */
         Track(Action action, double targetMib) {
             this.action = action;
@@ -48,15 +50,19 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
             return progress;
         }
 
-        /** Where the data grow while the store prepares, its share grows too. */
+        /**
+         * Raises the target, because a preparing store's expected share grows with the cluster's
+         * data.
+         */
         void raiseTarget(double mib) {
             targetMib = Math.max(targetMib, mib);
         }
 
         /**
-         * Takes a sample of what is done.
+         * Adds a sample of the completed amount.
          *
-         * @param overMillis the speed is measured over so long, from 10 minutes to 2 hours
+         * @param overMillis the window for measuring speed, clamped to between 10 minutes and 2
+         *     hours
          */
         void add(double doneMib, long overMillis) {
             samplesMib[sampled % SAMPLES_MAX] = doneMib;

@@ -9,12 +9,13 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * How much data a store would hold if all of it were spread as the rules want.
+ * Computes how much data a store would hold if data were evenly distributed under the placement
+ * rules.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 final class StoreShare {
-    /** Sizes of key ranges are added up anew after this time, since all regions are asked. */
+    /** How long the sizes of key ranges are cached. Computing them scans all regions. */
     private static final long SIZES_MILLIS = 60_000;
 
     private final Cluster cluster;
@@ -22,7 +23,7 @@ final class StoreShare {
     private RuleSet demandRules;
     private long demandFrom;
 
-    /** Serves all the stores of one tick. */
+    /** Cached for all stores during one tick. */
     private StoreWeights.ByRule weights;
 
     private long weighedAt;
@@ -31,7 +32,7 @@ final class StoreShare {
         this.cluster = cluster;
     }
 
-    /** In MiB. */
+    /** Returns the store's expected data size in MiB. */
     double of(Store store) {
         if (weights == null || weighedAt != cluster.now()) {
             weights =

@@ -12,23 +12,25 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * The part of all replicas of a rule that belongs on each store: locations share equally, level by
- * level, and so do the stores in one location. Computed once for each location, so an instance is
- * valid only while the stores stay the same.
+ * Computes the fraction of a rule's replicas that belongs on each store. At each label level the
+ * locations get equal shares, as do the stores within one location. Weights are cached per
+ * location, so an instance is valid only while the stores stay the same.
  */
 final class StoreWeights {
     private final List<Store> stores;
     private final int count;
 
-    /** The labels that still separate replicas, the widest location first. */
+    /** The location labels that separate replicas, highest level first. */
     private final List<String> labels;
 
     private final boolean onePlaceEach;
     private final Map<List<String>, Double> byPlace = new HashMap<>();
 
     /**
-     * @param stores all that the rule allows
-     * @param count replicas of a region
+     * Creates the weights for one rule.
+     *
+     * @param stores all stores that match the rule
+     * @param count the number of replicas per region
      */
     StoreWeights(List<Store> stores, List<String> locationLabels, int count) {
         this.stores = stores;
@@ -69,7 +71,10 @@ final class StoreWeights {
                                     kind.count()));
         }
 
-        /** Returns the weights by the replication settings, for placement rules that are off. */
+        /**
+         * Returns the weights under the replication settings, used when placement rules are
+         * disabled.
+         */
         StoreWeights withoutRules() {
             if (withoutRules == null) {
                 Settings settings = cluster.settings();

@@ -1,25 +1,27 @@
 package org.pdtoolkit.schedule.cluster;
 
 /**
- * Hears why a decision went as it did. Checkers and schedulers tell it every store and region that
- * they pass over, so that the same code that decides can also explain.
+ * Receives the reasons for scheduling decisions. Checkers and schedulers report every store and
+ * region that they skip, so diagnosis uses the same code as scheduling.
  */
 @FunctionalInterface
 public interface Trail {
-    /** For the everyday run: no caller asks. */
+    /** A listener that ignores all events, used when no diagnosis is requested. */
     Trail SILENT = (by, reason, regionId, storeId) -> {};
 
     /**
-     * @param by the checker, scheduler or rule that says so
-     * @param regionId 0: the reason does not concern a region
-     * @param storeId 0: the reason does not concern a store
+     * Called when a store or region is skipped.
+     *
+     * @param by the checker, scheduler or rule that skipped it
+     * @param regionId 0 if the reason does not concern a region
+     * @param storeId 0 if the reason does not concern a store
      */
     void passedOver(String by, Reason reason, long regionId, long storeId);
 
-    /** A checker has looked at a region, or a scheduler at the cluster. */
+    /** Called after a checker has checked a region or a scheduler has run. */
     default void looked(String by, boolean found) {}
 
-    /** Both hear of everything, this one first. */
+    /** Returns a listener that notifies this listener and then {@code other}. */
     default Trail and(Trail other) {
         Trail one = this;
         return new Trail() {

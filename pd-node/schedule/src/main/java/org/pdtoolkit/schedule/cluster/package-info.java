@@ -1,7 +1,7 @@
 /**
- * All state that decisions look at, in one place.
+ * The cluster state that scheduling decisions are based on.
  *
- * <p>Start with {@link org.pdtoolkit.schedule.cluster.Cluster}. May import the packages below it:
+ * <p>Start with {@link org.pdtoolkit.schedule.cluster.Cluster}. May import the lower packages:
  * region, option, store, rule, hot.
  */
 package org.pdtoolkit.schedule.cluster;

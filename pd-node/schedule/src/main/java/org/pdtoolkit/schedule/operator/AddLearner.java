@@ -7,11 +7,11 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A store gets a copy of the region, without a vote.
+ * A step that adds a learner on a store.
  *
- * @param sender the store whose peer sends the snapshot; 0: the peer is there already, and only has
- *     to catch up
- * @param light does not count for the limit of the store
+ * @param sender the store that sends the snapshot; 0 if the peer already exists and only has to
+ *     catch up
+ * @param light whether the step is exempt from the store limit
  */
 public record AddLearner(Peer peer, long sender, boolean light) implements Step {
     public AddLearner {
@@ -33,10 +33,10 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
     public String hopeless(Cluster cluster, Region region) {
         Peer there = region.peerOn(peer.storeId());
         if (there != null && there.id() != peer.id()) {
-            return "another peer is on store " + Long.toUnsignedString(peer.storeId());
+            return "another peer is already on store " + Long.toUnsignedString(peer.storeId());
         }
         return there != null && !there.isLearner()
-                ? "the peer is a voter already"
+                ? "the peer is already a voter"
                 : Step.unusable(cluster, peer.storeId());
     }
 
@@ -67,7 +67,7 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
 
     @Override
     public Command.Action command(Region region, boolean joint) {
-        // A peer that is there and still pending is on its way: asking again would change nothing.
+        // If the peer exists but is still pending, resending the command has no effect.
         return region.peerOn(peer.storeId()) == null
                 ? Command.single(Command.PeerChange.Kind.ADD_LEARNER_NODE, peer, joint)
                 : null;

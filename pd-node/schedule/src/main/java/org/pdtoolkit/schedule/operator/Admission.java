@@ -6,7 +6,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Decides whether operators may start, or wait for their start. */
+/** Decides whether operators may start or enter the waiting queue. */
 final class Admission {
     private final Cluster cluster;
     private final Map<Long, Operator> running;
@@ -19,9 +19,9 @@ final class Admission {
     }
 
     /**
-     * The first reason why one of them may not; null when all may.
+     * Returns the first reason to reject one of the operators, or null if all are admitted.
      *
-     * @param waited whether they come out of the waiting queue
+     * @param waited whether the operators come from the waiting queue
      */
     CancelReason against(List<Operator> operators, boolean waited, OperatorWatch watch) {
         for (Operator operator : operators) {

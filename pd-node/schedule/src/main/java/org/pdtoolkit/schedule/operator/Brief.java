@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.region.Peer;
 
-/** Says in PD's words what an operator changes (pkg/schedule/operator/builder.go, brief). */
+/**
+ * Formats the short summary of an operator as PD does ({@code brief} in
+ * pkg/schedule/operator/builder.go).
+ */
 final class Brief {
     private Brief() {}
 
@@ -21,7 +24,7 @@ final class Brief {
             return "add peer: store " + added;
         }
         if (!draft.toRemove.isEmpty() && !draft.toPromote.isEmpty()) {
-            // PD has the two lists the wrong way round, and people search logs for its text.
+            // PD swaps the two lists. Keep its text, because users search logs for it.
             return "promote peer: store " + removed + ", rm peer: store " + promoted;
         }
         if (!draft.toRemove.isEmpty()) {

@@ -1,6 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
-/** Why an operator was given up, in PD's words where PD has the reason. */
+/** The reason why an operator was canceled. Reasons that PD also has use PD's text. */
 public enum CancelReason {
     REGION_NOT_FOUND("region not found"),
     EPOCH_NOT_MATCH("epoch not match"),
@@ -16,9 +16,9 @@ public enum CancelReason {
     RELATED_MERGE_REGION("related merge region"),
     UNKNOWN("unknown"),
 
-    /** A later step needs a store that is gone, or has been out of touch for minutes. */
+    /** A remaining step needs a store that was removed or has sent no heartbeat for minutes. */
     STORE_UNAVAILABLE("store unavailable"),
-    /** The next command would put the region at risk. */
+    /** The next command would cost the region its quorum, a replica or its leader. */
     UNSAFE("unsafe");
 
     private final String text;

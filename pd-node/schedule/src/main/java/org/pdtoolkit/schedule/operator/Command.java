@@ -6,23 +6,25 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * What the leader of a region is told on its store's heartbeat stream.
+ * A command for a region's leader, sent on the region heartbeat stream of the leader's store.
  *
- * @param region as PD knows it: the command carries its id and epoch, and goes to its leader
+ * @param region the cached region, which supplies the command's region id, epoch and target peer
  */
 public record Command(Region region, Action action) {
 
     /** One field of pdpb.RegionHeartbeatResponse. */
     public sealed interface Action {}
 
-    /** One change of the peers, in the form that the stores know. */
+    /** Returns a single peer change in the format that the stores support. */
     static Action single(PeerChange.Kind kind, Peer peer, boolean joint) {
         PeerChange change = new PeerChange(kind, peer);
         return joint ? new ChangePeers(List.of(change)) : new ChangePeer(change);
     }
 
     /**
-     * @param any further peers that may take over too; the store chooses
+     * Transfers the region's leadership.
+     *
+     * @param any other acceptable target peers; the store chooses among them
      */
     public record TransferLeader(Peer to, List<Peer> any) implements Action {
         public TransferLeader {
@@ -30,21 +32,23 @@ public record Command(Region region, Action action) {
         }
     }
 
-    /** A single change for stores that do not know joint consensus. */
+    /** A single peer change, for stores that do not support joint consensus. */
     public record ChangePeer(PeerChange change) implements Action {}
 
-    /** Several changes at once; none at all leaves the joint state. */
+    /** Applies several peer changes atomically. An empty list leaves the joint state. */
     public record ChangePeers(List<PeerChange> changes) implements Action {
         public ChangePeers {
             changes = List.copyOf(changes);
         }
     }
 
-    /** Puts the region into its neighbour. */
+    /** Merges the region into an adjacent region. */
     public record Merge(Region target) implements Action {}
 
     /**
-     * @param keys where to split; empty unless the policy is {@link SplitPolicy#USE_KEY}
+     * Splits the region.
+     *
+     * @param keys the split keys; empty unless the policy is {@link SplitPolicy#USE_KEY}
      */
     public record Split(SplitPolicy policy, List<Bytes> keys) implements Action {
         public Split {
@@ -52,31 +56,31 @@ public record Command(Region region, Action action) {
         }
     }
 
-    /** Keeps the store from splitting the region by size or load: pdpb.ChangeSplit. */
+    /** Stops the store from splitting the region by size or load (pdpb.ChangeSplit). */
     public record DisableAutoSplit() implements Action {}
 
-    /** Makes the peers witnesses, or full peers again, as each of them says. */
+    /** Switches each peer to witness or non-witness, according to its witness flag. */
     public record SwitchWitnesses(List<Peer> peers) implements Action {
         public SwitchWitnesses {
             peers = List.copyOf(peers);
         }
     }
 
-    /** How a store finds the keys to split at. The order is that of pdpb.CheckPolicy. */
+    /** How a store chooses split keys. The order matches pdpb.CheckPolicy. */
     public enum SplitPolicy {
         SCAN,
         APPROXIMATE,
         USE_KEY;
 
-        /** As pdpb writes it. */
+        /** Returns the name used in pdpb. */
         public String text() {
             return this == USE_KEY ? "USEKEY" : name();
         }
     }
 
-    /** What happens to a peer. */
+    /** A configuration change for one peer. */
     public record PeerChange(Kind kind, Peer peer) {
-        /** The order is that of eraftpb.ConfChangeType. */
+        /** The type of change. The order matches eraftpb.ConfChangeType. */
         public enum Kind {
             ADD_NODE,
             REMOVE_NODE,

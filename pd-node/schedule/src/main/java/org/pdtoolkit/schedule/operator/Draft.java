@@ -22,22 +22,22 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * An operator in the making: what is still to change, and the steps so far. The two plans, {@link
- * JointPlan} and {@link SinglePlan}, decide on the order.
+ * The state of an operator under construction: the remaining changes and the steps built so far.
+ * {@link JointPlan} or {@link SinglePlan} decides the order of the steps.
  */
 final class Draft {
-    /** Weights below this count as this. */
+    /** Lower bound for leader weights. */
     private static final double LEAST_WEIGHT = 1e-6;
 
     final Cluster cluster;
 
-    /** Those of the region; empty: any store may lead. */
+    /** The region's placement rules. If empty, any store may hold the leader. */
     private final List<Rule> rules;
 
     final TreeMap<Long, Peer> origin = new TreeMap<>(Long::compareUnsigned);
     final long originLeader;
 
-    /** The region after the steps so far. */
+    /** The region's peers after the steps built so far, by store id. */
     final TreeMap<Long, Peer> current = new TreeMap<>(Long::compareUnsigned);
 
     long currentLeader;
@@ -50,13 +50,13 @@ final class Draft {
     final TreeMap<Long, Peer> toWitness = new TreeMap<>(Long::compareUnsigned);
     final TreeMap<Long, Peer> toFull = new TreeMap<>(Long::compareUnsigned);
 
-    /** Former witnesses that get their votes back once they have the data. */
+    /** Former witnesses that are promoted back to voters once they have the data. */
     final TreeMap<Long, Peer> toPromoteFull = new TreeMap<>(Long::compareUnsigned);
 
     final List<Step> steps = new ArrayList<>();
     final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
 
-    /** After how many steps a new peer is there. */
+    /** For each store with a new peer, the number of steps after which the peer exists. */
     private final Map<Long, Integer> addedAfter = new HashMap<>();
 
     Map<Long, Rule.Role> roles = Map.of();
@@ -81,7 +81,7 @@ final class Draft {
                         && Feature.JOINT_CONSENSUS.in(cluster.settings());
     }
 
-    /** Finds out what has to change, and says it in short, in PD's words. */
+    /** Computes the changes needed to reach the wanted peers, and returns the operator's brief. */
     String compare(Map<Long, Peer> wanted) {
         if (wanted.values().stream().allMatch(Peer::isLearner)) {
             throw new OperatorRefused("cannot create operator: target peers have no voter");
@@ -115,7 +115,7 @@ final class Draft {
         Peer next = wish;
         if (old.witness() && !wish.witness()) {
             if (!wish.isLearner()) {
-                // Without data it must not vote as a full peer: it becomes a learner in between.
+                // The peer has no data yet, so it is a learner until it has caught up.
                 next = new Peer(wish.id(), storeId, PeerRole.LEARNER, true);
                 toPromoteFull.put(storeId, wish);
             }
@@ -130,7 +130,7 @@ final class Draft {
             if (joint) {
                 toDemote.put(storeId, next);
             } else {
-                // Stores take no peer back that was removed, so the learner gets an id of its own.
+                // Stores reject the id of a removed peer, so the learner needs a new id.
                 toRemove.put(storeId, old);
                 replaceId(storeId, withFreshId(next));
             }
@@ -148,14 +148,15 @@ final class Draft {
     private Peer withFreshId(Peer peer) {
         long id = cluster.ids().next();
         if (id == PeerIds.NONE) {
-            throw new OperatorRefused("no id can be had for a new peer just now", true);
+            throw new OperatorRefused("no peer id is available at the moment; retry", true);
         }
         return new Peer(id, peer.storeId(), peer.role(), peer.witness());
     }
 
     /**
-     * Whether one plain change is all there is. From two voters to one takes the joint state: with
-     * a plain change the one left could wait for ever for the vote of the one removed (pd#4411).
+     * Returns whether the operator is a single change that needs no joint consensus. Going from two
+     * voters to one does need it: otherwise the remaining voter could wait forever for the vote of
+     * the removed one (pd#4411).
      */
     private boolean simple() {
         int changes =
@@ -169,9 +170,9 @@ final class Draft {
     }
 
     /**
-     * Whether the peer may be made leader.
+     * Returns whether the peer may become the leader.
      *
-     * @param forced its store only has to exist
+     * @param forced skips the store filters and placement rules; the store only has to exist
      */
     boolean mayLead(Peer peer, boolean forced) {
         if (peer.isLearner() || peer.role() == PeerRole.DEMOTING_VOTER || peer.witness()) {
@@ -192,7 +193,7 @@ final class Draft {
                         || rules.stream().anyMatch(r -> r.role().mayLead() && r.allows(store)));
     }
 
-    /** Chooses who leads in the end, when no peer is wanted or no peer can be had. */
+    /** Chooses the final leader if none was requested or the requested peer is not eligible. */
     void chooseLeader() {
         if (wantedLeader != 0) {
             return;
@@ -217,7 +218,7 @@ final class Draft {
         return false;
     }
 
-    /** What speaks for a leader on that store; the first difference decides. */
+    /** Returns the store's scores as a leader candidate, which are compared lexicographically. */
     private double[] merits(long storeId) {
         Store store = cluster.stores().get(storeId);
         double weight = store == null ? 1 : Math.max(store.leaderWeight(), LEAST_WEIGHT);
@@ -238,7 +239,10 @@ final class Draft {
         return store != null && store.up();
     }
 
-    /** The number of steps after which the peer there is new; 0 for one that was there before. */
+    /**
+     * Returns the number of steps after which the store's new peer exists, or 0 for an original
+     * peer.
+     */
     int addedAfter(long storeId) {
         return addedAfter.getOrDefault(storeId, 0);
     }
@@ -249,7 +253,7 @@ final class Draft {
         currentLeader = storeId;
     }
 
-    /** As a learner that is promoted at once, if it is to be a voter. */
+    /** Adds the peer as a learner, followed by a promotion if it is to be a voter. */
     void add(Peer peer) {
         steps.add(new AddLearner(peer, originLeader, lightAdds));
         if (!peer.isLearner()) {

@@ -9,8 +9,8 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Learners get votes and voters lose theirs, all at once. A region that has a single change to make
- * is through with it after this step; several changes leave it in the joint state.
+ * A step that promotes learners and demotes voters atomically. A single change is complete after
+ * this step; several changes leave the region in the joint state.
  */
 public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Step {
     public EnterJoint {
@@ -40,7 +40,7 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
         return done ? promoted.size() + demoted.size() : 0;
     }
 
-    /** A later step may have removed the peer, or given it its vote back. */
+    /** A later step may have removed the peer or promoted it again. */
     private static boolean demotedOrGone(Region region, Peer peer) {
         return region.peerOn(peer.storeId()) == null
                 || demoted(region, peer)
@@ -60,7 +60,7 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public void influence(Region region, Influence sum) {
-        // The data stay where they are.
+        // No data moves.
     }
 
     @Override

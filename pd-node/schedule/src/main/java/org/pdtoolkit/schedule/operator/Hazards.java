@@ -16,19 +16,19 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * What a command must never do to a region. Operators are built so that none of this happens; but
- * stores fail and leaders move while an operator runs, so each command is looked at again before it
- * is sent. Stores have checks of their own and would refuse most of these commands, for as long as
- * the operator runs.
+ * Safety checks for commands. Operators are safe when they are built, but stores can fail and
+ * leaders can move while an operator runs, so each command is checked again before it is sent.
+ * Stores have their own checks and would reject most unsafe commands for as long as the operator
+ * runs.
  */
 public final class Hazards {
-    /** What could go wrong. */
+    /** The harm that a command could cause. */
     public enum Hazard {
-        /** Too few of the voters left can be reached: the region could not write any more. */
+        /** Too few of the remaining voters are reachable, so the region could not commit writes. */
         LOSES_QUORUM("the region would lose its quorum"),
-        /** A voter goes and the one in its place is not there. */
+        /** A voter would be removed before its replacement is in place. */
         LOSES_REPLICA("the region would have fewer replicas than before and after"),
-        /** The region would be without a leader until the next election. */
+        /** The region would have no leader until the next election. */
         LOSES_LEADER("the leader would be removed or demoted");
 
         private final String text;
@@ -45,10 +45,10 @@ public final class Hazards {
     private Hazards() {}
 
     /**
-     * The first that the command would bring about; null when it is safe. A region that is without
-     * quorum already cannot lose it.
+     * Returns the first hazard that the command would cause, or null if the command is safe. {@code
+     * LOSES_QUORUM} is not reported for a region that already has no quorum.
      *
-     * @param votersMin so many voters have to be left; see {@link #votersMin}
+     * @param votersMin the minimum number of voters that must remain; see {@link #votersMin}
      */
     public static Hazard of(Cluster cluster, Region region, Command.Action action, int votersMin) {
         List<Command.PeerChange> changes = changes(action);
@@ -70,8 +70,8 @@ public final class Hazards {
     }
 
     /**
-     * As {@link #of(Cluster, Region, Command.Action, int)}, for those who do not know the operator:
-     * as many voters have to be left as the replicas that are asked for.
+     * Like {@link #of(Cluster, Region, Command.Action, int)}, for callers without an operator. The
+     * minimum is the number of voters that the placement rules require.
      */
     public static Hazard of(Cluster cluster, Region region, Command.Action action) {
         int wanted = 0;
@@ -82,8 +82,8 @@ public final class Hazards {
     }
 
     /**
-     * The first that an operator would bring about even if all goes well, as when a healthy peer is
-     * to go while another one is down; null when it is safe.
+     * Returns the first hazard that the operator would cause even if every step succeeds, or null
+     * if it is safe. An example is removing a healthy peer while another peer is down.
      */
     public static Hazard ahead(Cluster cluster, Region region, Operator operator) {
         boolean joint = Feature.JOINT_CONSENSUS.in(cluster.settings());
@@ -112,7 +112,7 @@ public final class Hazards {
                 .build();
     }
 
-    /** Null when the command is about something else than peers. */
+    /** Returns the command's peer changes, or null if it is not a configuration change. */
     private static List<Command.PeerChange> changes(Command.Action action) {
         if (action instanceof Command.ChangePeer one) {
             return List.of(one.change());
@@ -121,8 +121,9 @@ public final class Hazards {
     }
 
     /**
-     * The fewest voters that the steps may ever leave: what there is before, or after them. While a
-     * peer becomes a witness or a full peer it has no vote, so there are fewer for that time.
+     * Returns the minimum number of voters allowed while the steps run: the smaller of the numbers
+     * before and after. The minimum is lower if a peer is a learner while it switches to or from
+     * witness.
      */
     public static int votersMin(Region region, List<Step> steps) {
         Set<Long> voters = new HashSet<>();
@@ -149,7 +150,10 @@ public final class Hazards {
                 .toList();
     }
 
-    /** Several changes lead into the joint state, a single one takes effect at once. */
+    /**
+     * Returns the peers after the changes. Several changes enter the joint state; a single change
+     * takes effect immediately.
+     */
     private static List<Peer> changed(Region region, List<Command.PeerChange> changes) {
         List<Peer> then = new ArrayList<>(region.peers());
         boolean joint = changes.size() > 1;
@@ -173,7 +177,7 @@ public final class Hazards {
         return then;
     }
 
-    /** In the joint state a leader may still lead although it is losing its vote. */
+    /** A demoting voter may remain the leader while the region is in the joint state. */
     private static boolean losesLeader(Region region, List<Peer> then) {
         Peer leader = region.leader();
         return leader != null
@@ -188,7 +192,7 @@ public final class Hazards {
         return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.DEMOTING_VOTER;
     }
 
-    /** In the joint state a majority of both the old and the new voters is needed. */
+    /** The joint state requires a majority of both the old and the new voters. */
     private static boolean quorum(Cluster cluster, Region region, List<Peer> peers) {
         return majority(cluster, region, peers, Hazards::votedBefore)
                 && majority(cluster, region, peers, Hazards::votesLater);
@@ -204,7 +208,7 @@ public final class Hazards {
         return (int) peers.stream().filter(which).count();
     }
 
-    /** Whether the peer can help to commit a write now. */
+    /** Returns whether the peer can currently help to commit a write. */
     private static boolean present(Cluster cluster, Region region, Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         return store != null

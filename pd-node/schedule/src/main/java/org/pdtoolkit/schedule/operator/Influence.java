@@ -6,21 +6,21 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
- * What operators will change, store by store.
+ * The effect of operators on each store.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Influence {
     private static final long EMPTY_MIB = 1;
 
     private final TreeMap<Long, StoreInfluence> stores = new TreeMap<>(Long::compareUnsigned);
 
-    /** {@link StoreInfluence#NONE} for a store that nothing changes. */
+    /** Returns the influence on a store, or {@link StoreInfluence#NONE} if it is not affected. */
     public StoreInfluence on(long storeId) {
         return stores.getOrDefault(storeId, StoreInfluence.NONE);
     }
 
-    /** All that change, by their ids. */
+    /** Returns the influence on all affected stores, by store id. */
     public Map<Long, StoreInfluence> stores() {
         return Collections.unmodifiableMap(stores);
     }
@@ -46,7 +46,7 @@ public final class Influence {
         }
     }
 
-    /** What it costs a store to take in or give away a peer of that size. */
+    /** Returns the store limit cost of adding or removing a peer of the given size. */
     static long peerCost(long mib) {
         if (mib > StoreLimits.SMALL_REGION_MIB) {
             return StoreLimits.REGION_COST;

@@ -12,14 +12,18 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * What operators will still change on each store, and what they have changed that the store's own
- * numbers do not show yet. Kept as sums, since balancing asks for them at every try.
+ * Tracks, for each store, the pending influence of running operators and the influence of finished
+ * operators that store heartbeats do not reflect yet. Running totals are kept because the balance
+ * schedulers read them on every attempt.
  */
 final class InfluenceSums {
-    /** A store that is silent for longer takes part in no balancing anyway. */
+    /**
+     * How long finished operators count at most. A store without a heartbeat for this long is
+     * excluded from balancing anyway.
+     */
     private static final long SHOWN_AFTER_MILLIS = 60_000;
 
-    /** What is ahead of an operator, and the state of its region that it was counted for. */
+    /** The remaining influence of an operator, and the region state it was computed for. */
     private record Part(int step, Epoch epoch, Peer leader, long mib, Influence ahead) {
         boolean counted(Operator operator, Region region) {
             return step == operator.currentStep()
@@ -40,7 +44,7 @@ final class InfluenceSums {
     private final Influence running = new Influence();
     private final Map<Long, Recent> recent = new HashMap<>();
 
-    /** Counts what is ahead of the operator now, in place of what was before. */
+    /** Replaces the operator's contribution with the influence of its remaining steps. */
     void update(Operator operator, Region region) {
         Part before = parts.get(operator);
         if (before == null || !before.counted(operator, region)) {
@@ -65,7 +69,7 @@ final class InfluenceSums {
         return running.on(storeId);
     }
 
-    /** The region has changed, but its stores have not told their new load yet. */
+    /** Records a finished operator, whose effect the stores have not reported yet. */
     void done(Operator operator, Region region, long now) {
         operator.influence(region)
                 .stores()

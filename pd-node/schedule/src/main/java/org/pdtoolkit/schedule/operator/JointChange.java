@@ -5,11 +5,11 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
-/** What entering and leaving the joint state have in common. */
+/** Helpers shared by the steps that enter and leave the joint state. */
 final class JointChange {
     private JointChange() {}
 
-    /** Whether that very peer is there and has the role. */
+    /** Returns whether the region has a peer with the same id and store, in the given role. */
     static boolean is(Region region, Peer peer, PeerRole role) {
         Peer there = region.peerOn(peer.storeId());
         return there != null && there.id() == peer.id() && there.role() == role;
@@ -19,7 +19,7 @@ final class JointChange {
         return is(region, peer, role) || is(region, peer, other);
     }
 
-    /** Null when that very peer is there. */
+    /** Returns an error message if the region lacks the peer, otherwise null. */
     static String missing(Region region, Peer peer) {
         Peer there = region.peerOn(peer.storeId());
         return there == null || there.id() != peer.id()
@@ -27,16 +27,19 @@ final class JointChange {
                 : null;
     }
 
-    /** Whether a demotion is undone for good: witnesses become full learners, then voters again. */
+    /**
+     * Returns whether a demoted witness has since become a non-witness, which is promoted again.
+     */
     static boolean noLongerWitness(Region region, Peer demoted) {
         Peer there = region.peerOn(demoted.storeId());
         return there != null && demoted.witness() && !there.witness();
     }
 
     /**
-     * Why the peers can no longer go through the joint state together; null when they can.
+     * Returns why the peers can no longer pass through the joint state together, or null if they
+     * can.
      *
-     * @param leaving whether the region has to be in the joint state or past it
+     * @param leaving whether the region must already have entered the joint state
      */
     static String hopeless(
             Region region, List<Peer> promoted, List<Peer> demoted, boolean leaving) {
@@ -79,7 +82,7 @@ final class JointChange {
         };
     }
 
-    /** {@code learner peer 7}, {@code witness voter peer 7}. */
+    /** Formats a peer, for example {@code learner peer 7} or {@code witness voter peer 7}. */
     static String name(Peer peer, String role) {
         return (peer.witness() ? "witness " : "")
                 + role
@@ -95,7 +98,7 @@ final class JointChange {
         return "promote " + name(peer, "learner") + place(peer) + " to voter";
     }
 
-    /** The changes one after the other, each behind a comma. */
+    /** Formats the changes, each preceded by a comma. */
     static String text(List<Peer> promoted, List<Peer> demoted) {
         StringBuilder text = new StringBuilder();
         for (Peer peer : promoted) {
@@ -108,7 +111,7 @@ final class JointChange {
         return text.toString();
     }
 
-    /** PD names no witnesses here. */
+    /** Clears the witness flag, because PD's text for these steps does not mention witnesses. */
     private static Peer full(Peer peer) {
         return new Peer(peer.id(), peer.storeId(), peer.role(), false);
     }

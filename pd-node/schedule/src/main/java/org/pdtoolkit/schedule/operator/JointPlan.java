@@ -7,8 +7,8 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 
 /**
- * Steps through the joint state: learners first, then all votes change at once, then peers go. The
- * region never has fewer replicas than before or after.
+ * Builds steps with joint consensus: adds learners, changes all roles atomically, then removes
+ * peers. The replica count never drops below the smaller of its initial and final values.
  */
 final class JointPlan {
     private final Draft draft;
@@ -53,7 +53,8 @@ final class JointPlan {
             changeVotes(false);
             transferLeader();
         } else {
-            // The old leader loses its vote and the new one gets it: both have one in between only.
+            // The old leader is demoted and the new one promoted, so both are voters only in the
+            // joint state.
             changeVotes(true);
         }
     }
@@ -74,7 +75,7 @@ final class JointPlan {
         if (leaderToo) {
             transferLeader();
         }
-        // Stores apply a single change without the joint state.
+        // Stores apply a single change without entering the joint state.
         if (changes && promoted.size() + demoted.size() != 1) {
             draft.steps.add(new LeaveJoint(promoted, demoted));
         }

@@ -4,33 +4,36 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What an operator does and who asked for it. The order is that of the bits in PD's API. */
+/** The kind of an operator: its effect or its origin. The order matches the bits in PD's API. */
 public enum Kind {
-    /** Asked for by a person. */
+    /** Requested by an administrator. */
     ADMIN,
     AFFINITY,
     MERGE,
-    /** Evens out one range of keys. */
+    /** Balances one key range. */
     RANGE,
     /** Repairs the replicas of a region. */
     REPLICA,
     SPLIT,
     HOT_REGION,
-    /** Adds or removes peers: may take long. */
+    /** Adds or removes peers, which can be slow. */
     REGION,
     /** Moves the leader. */
     LEADER,
     WITNESS_LEADER,
     WITNESS,
-    /** Spreads the parts of a region that was split because of its load. */
+    /** Scatters the regions that result from a load-based split. */
     SPLIT_SCATTER;
 
-    /** As PD's API writes it: {@code hot-region}. */
+    /** Returns the name used in PD's API, for example {@code hot-region}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The one kind under whose limit an operator counts; null when there is none. */
+    /**
+     * Returns the kind whose schedule limit an operator counts against, or null if the set is
+     * empty.
+     */
     public static Kind counted(Set<Kind> kinds) {
         if (kinds.contains(ADMIN)) {
             return ADMIN;
@@ -41,14 +44,17 @@ public enum Kind {
         return kinds.stream().min(Kind::compareTo).orElse(null);
     }
 
-    /** {@code admin,leader}; {@code unknown} when there is none. */
+    /**
+     * Formats the kinds, for example {@code admin,leader}. Returns {@code unknown} for an empty
+     * set.
+     */
     public static String text(Set<Kind> kinds) {
         return kinds.isEmpty()
                 ? "unknown"
                 : kinds.stream().sorted().map(Kind::text).collect(Collectors.joining(","));
     }
 
-    /** The sum of their bits: {@code ADMIN} is 1, {@code AFFINITY} 2 and so on. */
+    /** Returns the kinds as a bit mask: {@code ADMIN} is 1, {@code AFFINITY} is 2, and so on. */
     public static int bits(Set<Kind> kinds) {
         return kinds.stream().mapToInt(kind -> 1 << kind.ordinal()).sum();
     }

@@ -6,7 +6,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
-/** The changes of {@link EnterJoint} become final. */
+/** A step that leaves the joint state, which completes the changes of {@link EnterJoint}. */
 public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Step {
     public LeaveJoint {
         promoted = promoted.stream().map(peer -> peer.as(PeerRole.VOTER)).toList();
@@ -49,7 +49,7 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public void influence(Region region, Influence sum) {
-        // The data stay where they are.
+        // No data moves.
     }
 
     @Override

@@ -11,9 +11,9 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Replacements of a peer that ended before the new one had its data. PD removes the half-done copy
- * and begins another, so that a large region may never get done; here the next operator goes on
- * with the copy that is there. Each gets one such chance.
+ * Tracks peer replacements whose operator ended before the new learner had caught up. PD removes
+ * such a learner and starts again, so the replacement may never finish for a large region. Here the
+ * next operator reuses the existing learner. Each replacement is resumed at most once.
  */
 final class Leftovers {
     private static final long KEPT_MILLIS = 600_000;
@@ -22,14 +22,14 @@ final class Leftovers {
 
     private final Cluster cluster;
 
-    /** By region, the oldest first. */
+    /** Interrupted replacements by region id, oldest first. */
     private final Map<Long, Replacement> ended = new LinkedHashMap<>();
 
     Leftovers(Cluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Remembers what an operator that ran has left behind. */
+    /** Records the unfinished replacement, if any, of an operator that has ended. */
     void ended(Operator operator) {
         ended.remove(operator.regionId());
         Region region = cluster.regions().get(operator.regionId());
@@ -38,7 +38,7 @@ final class Leftovers {
         }
         List<AddLearner> added = operator.stepsOf(AddLearner.class);
         List<RemovePeer> removed = operator.stepsOf(RemovePeer.class);
-        // Without a sender the learner was left behind before, and has had its chance.
+        // A sender of 0 means that the replacement has already been resumed once.
         if (added.size() == 1 && removed.size() == 1 && added.get(0).sender() != 0) {
             Peer old = removed.get(0).peer();
             Peer learner = added.get(0).peer();
@@ -54,8 +54,8 @@ final class Leftovers {
     }
 
     /**
-     * The operator that goes on with an earlier replacement, if {@code found} would undo it or
-     * begin it anew; else {@code found} itself.
+     * Returns an operator that resumes an earlier replacement if {@code found} would undo or
+     * restart that replacement. Otherwise returns {@code found}.
      */
     Operator instead(Operator found) {
         Region region = cluster.regions().get(found.regionId());
@@ -84,7 +84,9 @@ final class Leftovers {
         }
     }
 
-    /** It removes the learner, although the old peer still has to go. */
+    /**
+     * Returns whether the operator removes the learner although the old peer still needs replacing.
+     */
     private boolean undoes(Operator found, Replacement earlier) {
         Store old = cluster.stores().get(earlier.old.storeId());
         return found.steps().size() == 1
@@ -94,7 +96,7 @@ final class Leftovers {
                 && (!old.up() || StoreFilter.down(cluster, old));
     }
 
-    /** It replaces the same peer, by another new one. */
+    /** Returns whether the operator replaces the same peer with a different new peer. */
     private static boolean repeats(Operator found, Replacement earlier) {
         List<RemovePeer> removed = found.stepsOf(RemovePeer.class);
         return found.kinds().contains(Kind.REPLICA)

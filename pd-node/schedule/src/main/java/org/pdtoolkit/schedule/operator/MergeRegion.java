@@ -5,16 +5,17 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A region becomes a part of its neighbour. Either has an operator with this step, so that nothing
- * else is done to them meanwhile; only the source is told.
+ * A step that merges a region into an adjacent region. Both regions get an operator with this step,
+ * which blocks other operators on them. Only the source receives a command.
  *
- * @param source as it was when the operator was made, as is the target
- * @param passive whether this is the step of the target
+ * @param source the source region when the operator was created
+ * @param target the target region when the operator was created
+ * @param passive whether this step belongs to the target's operator
  */
 public record MergeRegion(Region source, Region target, boolean passive) implements Step {
     @Override
     public boolean finished(Region region) {
-        // The source never finishes: it is gone then.
+        // The source's step never finishes, because the merge removes the source region.
         return passive && !region.span().equals(target.span());
     }
 
@@ -35,7 +36,10 @@ public record MergeRegion(Region source, Region target, boolean passive) impleme
         }
     }
 
-    /** One region more or less on each store that holds it, and one leader. */
+    /**
+     * Adds {@code count} to the region count of each peer's store and to the leader count of the
+     * leader's store.
+     */
     static void everywhere(Region region, int count, Influence sum) {
         for (Peer peer : region.peers()) {
             sum.add(peer.storeId(), StoreInfluence.ofRegions(count, 0));

@@ -13,22 +13,22 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
 
 /**
- * Steps that take a region from where it is to where it should be. {@link OperatorBuilder} and
- * {@link Orders} make operators, {@link Operators} runs them.
+ * A sequence of steps that changes a region. {@link OperatorBuilder} and {@link Orders} create
+ * operators, and {@link Operators} runs them.
  *
- * <p>Status: CREATED becomes STARTED, CANCELED or EXPIRED; STARTED becomes SUCCESS, CANCELED,
- * REPLACED or TIMEOUT; all others are final.
+ * <p>Status transitions: CREATED becomes STARTED, CANCELED or EXPIRED; STARTED becomes SUCCESS,
+ * CANCELED, REPLACED or TIMEOUT; all other statuses are final.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Operator {
-    /** One that has not started after this long never will. */
+    /** An operator expires if it has not started within this time. */
     public static final long EXPIRE_MILLIS = 3_000;
 
-    /** Instead of a time: it has not happened. */
+    /** The timestamp of an event that has not happened yet. */
     public static final long NOT_YET = Long.MIN_VALUE;
 
-    /** The order is that of the numbers in PD's API. */
+    /** The status of an operator. The order matches the numeric values in PD's API. */
     public enum Status {
         CREATED,
         STARTED,
@@ -99,7 +99,9 @@ public final class Operator {
         return steps.stream().mapToLong(s -> s.timeoutMillis(region.flow().sizeMib())).sum();
     }
 
-    /** For the other region of a merge: it waits as long as this operator may run. */
+    /**
+     * Creates the passive operator for the target of a merge, with the same timeout as this one.
+     */
     Operator partner(Region region, Step step) {
         List<Step> passive = List.of(step);
         partner =
@@ -108,22 +110,22 @@ public final class Operator {
         return partner;
     }
 
-    /** Unsigned. */
+    /** Returns the region id, which is unsigned. */
     public long regionId() {
         return regionId;
     }
 
-    /** The region's when the operator was made. */
+    /** Returns the region's epoch at the time the operator was created. */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** The region's when the operator was made. */
+    /** Returns the region's size at the time the operator was created. */
     public long sizeMib() {
         return sizeMib;
     }
 
-    /** Who wants what: {@code add-rule-peer}. */
+    /** Returns the operator's origin or purpose, for example {@code add-rule-peer}. */
     public String description() {
         return description;
     }
@@ -133,7 +135,7 @@ public final class Operator {
         return this;
     }
 
-    /** What changes: {@code mv peer: store [1] to [4]}. */
+    /** Returns a summary of the change, for example {@code mv peer: store [1] to [4]}. */
     public String brief() {
         return brief;
     }
@@ -156,7 +158,7 @@ public final class Operator {
         return this;
     }
 
-    /** Further facts for logs, by name: scores, reasons. */
+    /** Returns additional key-value pairs for logging, such as scores and reasons. */
     public Map<String, String> info() {
         return Collections.unmodifiableMap(info);
     }
@@ -174,12 +176,12 @@ public final class Operator {
         return steps.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The number of steps that are done. */
+    /** Returns the index of the current step, which is the number of finished steps. */
     public int currentStep() {
         return currentStep;
     }
 
-    /** The other operator of a merge; null when this is none. */
+    /** Returns the other operator of a merge, or null if this is not a merge operator. */
     public Operator partner() {
         return partner;
     }
@@ -188,36 +190,39 @@ public final class Operator {
         return status;
     }
 
-    /** Monotonic milliseconds, as are all times. */
+    /** Returns the creation time. All times in this class are monotonic milliseconds. */
     public long createdAt() {
         return createdAt;
     }
 
-    /** {@link #NOT_YET} while it waits. */
+    /** Returns the start time, or {@link #NOT_YET} if the operator has not started. */
     public long startedAt() {
         return startedAt;
     }
 
-    /** When the current step became the current one; {@link #NOT_YET} while it waits. */
+    /**
+     * Returns the start time of the current step, or {@link #NOT_YET} if the operator has not
+     * started.
+     */
     public long stepStartedAt() {
         return stepStartedAt;
     }
 
-    /** {@link #NOT_YET} until the status is final. */
+    /** Returns the end time, or {@link #NOT_YET} until the status is final. */
     public long endedAt() {
         return endedAt;
     }
 
-    /** From its start; the sum of what the steps may take. */
+    /** Returns the timeout, measured from the start. It is the sum of the step timeouts. */
     public long timeoutMillis() {
         return timeoutMillis;
     }
 
     /**
-     * What the whole operator changes and costs. Counted once: a region that grows or vanishes
-     * later changes nothing about it.
+     * Returns the influence of all steps. The result is computed once, so it does not change if the
+     * region later grows or disappears.
      *
-     * @param region null when it is gone
+     * @param region null if the region no longer exists
      */
     public Influence influence(Region region) {
         Influence copy = new Influence();
@@ -231,7 +236,7 @@ public final class Operator {
         return copy;
     }
 
-    /** What the steps that are not finished will still change. */
+    /** Returns the influence of the unfinished steps. */
     public Influence ahead(Region region) {
         Influence ahead = new Influence();
         for (Step step : steps.subList(currentStep, steps.size())) {
@@ -242,24 +247,24 @@ public final class Operator {
         return ahead;
     }
 
-    /** So many voters have to be left after each step. */
+    /** Returns the minimum number of voters that must remain after each step. */
     int votersMin() {
         return votersMin;
     }
 
-    /** Under which kind it was counted at its start; null when under none. */
+    /** Returns the kind that the operator was counted under when it started, or null. */
     Kind countedAs() {
         return countedAs;
     }
 
     /**
-     * A leader or a peer that goes from one store to another.
+     * The move of a leader or a peer from one store to another.
      *
-     * @param leader else it is a peer
+     * @param leader true for a leader transfer, false for a peer move
      */
     public record Move(boolean leader, long from, long to) {}
 
-    /** What moves, leaders first: PD's API has it as the history of operators. */
+    /** Returns the moves, leader transfers first. PD's API shows them as the operator history. */
     public List<Move> moves() {
         List<Move> moves = new ArrayList<>();
         for (TransferLeader transfer : stepsOf(TransferLeader.class)) {
@@ -275,8 +280,8 @@ public final class Operator {
     }
 
     /**
-     * From its start to its end; for one that failed, from the start of the step it failed at. Null
-     * when it never started or has not ended.
+     * Returns the time from start to end, or null if the operator has not started or not ended. For
+     * an unsuccessful operator, the time is measured from the start of the failed step.
      */
     public Long lastedMillis() {
         if (startedAt == NOT_YET || endedAt == NOT_YET) {
@@ -296,7 +301,7 @@ public final class Operator {
         return true;
     }
 
-    /** Returns whether it was still waiting or running. */
+    /** Cancels the operator. Returns false if it had already ended. */
     boolean cancel(CancelReason reason, long now) {
         info.putIfAbsent("cancel-reason", reason.text());
         return end(Status.CANCELED, now);
@@ -306,7 +311,7 @@ public final class Operator {
         return status == Status.STARTED && end(Status.REPLACED, now);
     }
 
-    /** Whether it has waited too long for its start; it ends then. */
+    /** Returns whether the operator has waited too long to start, and if so marks it as expired. */
     boolean expired(long now) {
         return status == Status.EXPIRED
                 || (status == Status.CREATED
@@ -324,10 +329,9 @@ public final class Operator {
     }
 
     /**
-     * Passes over the steps that are finished, and ends the operator after the last one or when its
-     * time is up.
+     * Skips finished steps, and ends the operator after the last step or on timeout.
      *
-     * @return the step to work on; null when the operator has ended
+     * @return the current step, or null if the operator has ended
      */
     Step advance(Region region, long now) {
         if (status != Status.STARTED) {
@@ -362,16 +366,19 @@ public final class Operator {
                 && region.epoch().confVer() == epoch.confVer() + confVerGrowth(region) + 1;
     }
 
-    /** By how much the steps up to the current one have raised the region's conf_ver. */
+    /**
+     * Returns how much the steps up to and including the current one have increased the region's
+     * conf_ver.
+     */
     long confVerGrowth(Region region) {
         int until = Math.min(currentStep + 1, steps.size());
         return steps.subList(0, until).stream().mapToLong(s -> s.confVerGrowth(region)).sum();
     }
 
     /**
-     * All about the operator, as PD's API writes it.
+     * Formats the operator as PD's API does.
      *
-     * @param time writes a time of this operator the way Go does
+     * @param time formats one of this operator's timestamps in Go's format
      */
     public String text(LongFunction<String> time) {
         StringBuilder text = new StringBuilder(description);
@@ -394,7 +401,7 @@ public final class Operator {
         return status == Status.TIMEOUT ? text.append(" timeout").toString() : text.toString();
     }
 
-    /** {@code 1h0m30s}, as Go writes whole seconds. */
+    /** Formats the timeout as a Go duration in whole seconds, for example {@code 1h0m30s}. */
     public String timeoutText() {
         long seconds = timeoutMillis / 1_000;
         String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";

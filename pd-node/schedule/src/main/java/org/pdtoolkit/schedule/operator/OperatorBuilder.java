@@ -15,15 +15,15 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 
 /**
- * Finds the steps from the peers that a region has to those that it should have:
+ * Builds an operator that changes a region's current peers into the wanted peers:
  *
  * <pre>{@code
  * Operator move = OperatorBuilder.of(cluster, region, "balance-region-scheduler")
  *         .remove(1).add(Peer.voter(0, 4)).kinds(Kind.REGION).build();
  * }</pre>
  *
- * <p>A peer with the id 0 gets a fresh one. Every method may throw {@link OperatorRefused}. The
- * order of the steps is that of PD's pkg/schedule/operator/builder.go.
+ * <p>A peer with id 0 is assigned a new id. Every method may throw {@link OperatorRefused}. The
+ * order of the steps matches PD's pkg/schedule/operator/builder.go.
  */
 public final class OperatorBuilder {
     private final Cluster cluster;
@@ -51,7 +51,10 @@ public final class OperatorBuilder {
         }
     }
 
-    /** For a region that has a leader and placement rules and is not in the joint state. */
+    /**
+     * Creates a builder. The region must have a leader, match a placement rule, and not be in the
+     * joint state.
+     */
     public static OperatorBuilder of(Cluster cluster, Region region, String description) {
         if (region.inJointState()) {
             throw new OperatorRefused("cannot build operator for region which is in joint state");
@@ -59,7 +62,7 @@ public final class OperatorBuilder {
         return ofAny(cluster, region, description);
     }
 
-    /** The joint state is fine for what moves the leader only. */
+    /** Like {@link #of}, but allows the joint state. Use this only for leader transfers. */
     static OperatorBuilder ofAny(Cluster cluster, Region region, String description) {
         boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
         List<Rule> rules = ruled ? cluster.rules().of(region) : List.of();
@@ -69,7 +72,7 @@ public final class OperatorBuilder {
         return withRules(cluster, region, description, rules);
     }
 
-    /** For what has to be done whatever the placement rules say. */
+    /** Creates a builder that ignores placement rules. */
     static OperatorBuilder unruled(Cluster cluster, Region region, String description) {
         return withRules(cluster, region, description, List.of());
     }
@@ -82,7 +85,7 @@ public final class OperatorBuilder {
         return new OperatorBuilder(cluster, region, description, rules);
     }
 
-    /** Whether an operator may make the peer leader without being forced to. */
+    /** Returns whether an operator may transfer the leader to the peer without forcing it. */
     public static boolean mayLead(Cluster cluster, Region region, Peer peer) {
         try {
             return of(cluster, region, "").draft().mayLead(peer, false);
@@ -103,7 +106,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** A peer as PD prints its protobuf message. */
+    /** Formats a peer as PD prints the protobuf message. */
     private static String text(Peer peer) {
         StringBuilder text = new StringBuilder();
         if (peer.id() != 0) {
@@ -133,8 +136,8 @@ public final class OperatorBuilder {
     }
 
     /**
-     * As {@link #promote}, for a learner that may still lack data: the operator waits for them.
-     * With it a replacement goes on with the copy that an earlier one has begun.
+     * Like {@link #promote}, but allows a pending learner: the operator waits until it has caught
+     * up. This lets a replacement reuse the learner of an earlier operator.
      */
     public OperatorBuilder promoteWhenReady(long storeId) {
         Peer peer = wanted.get(storeId);
@@ -155,7 +158,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Makes the peer a witness or a full peer again. */
+    /** Switches the store's peer to witness or non-witness. */
     public OperatorBuilder witness(long storeId, boolean witness) {
         Peer peer = wanted.get(storeId);
         refuseIf(peer == null, "cannot switch peer %s: not found", storeId);
@@ -169,7 +172,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Who leads in the end. */
+    /** Sets the store of the final leader. */
     public OperatorBuilder leader(long storeId) {
         Peer peer = wanted.get(storeId);
         refuseIf(peer == null, "cannot transfer leader to %s: not found", storeId);
@@ -179,7 +182,10 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Stores of which any may lead, beside {@link #leader}; those that cannot are left out. */
+    /**
+     * Sets alternative target stores for {@link #leader}. Stores without a healthy voter are
+     * ignored.
+     */
     public OperatorBuilder leaders(List<Long> storeIds) {
         leaders =
                 storeIds.stream()
@@ -190,7 +196,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** All peers that the region is to have, by their stores. */
+    /** Sets all target peers, keyed by store id. */
     public OperatorBuilder peers(Map<Long, Peer> all) {
         all.forEach(
                 (storeId, peer) ->
@@ -204,7 +210,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** What each peer is to be: decides who leads. */
+    /** Sets the expected role for each store, which determines the leader. */
     public OperatorBuilder roles(Map<Long, Rule.Role> byStore) {
         List<Long> wantedLeaders = new ArrayList<>();
         byStore.forEach(
@@ -226,13 +232,13 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Standard: MEDIUM, and URGENT for {@link Kind#ADMIN}. */
+    /** Sets the priority. The default is MEDIUM, or URGENT for {@link Kind#ADMIN}. */
     public OperatorBuilder priority(Priority value) {
         priority = value;
         return this;
     }
 
-    /** Who asks for it. REGION and LEADER come by themselves. */
+    /** Adds operator kinds. REGION and LEADER are added automatically, based on the steps. */
     public OperatorBuilder kinds(Kind... more) {
         kinds.addAll(List.of(more));
         return this;
@@ -243,19 +249,19 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** The wanted leader's store only has to exist. */
+    /** Skips the checks on the target leader's store, which then only has to exist. */
     public OperatorBuilder forcedLeader() {
         forcedLeader = true;
         return this;
     }
 
-    /** New peers do not count for the limits of their stores. */
+    /** Exempts added peers from store limits. */
     public OperatorBuilder lightAdds() {
         lightAdds = true;
         return this;
     }
 
-    /** Removed peers do not count for the limits of their stores. */
+    /** Exempts removed peers from store limits. */
     public OperatorBuilder lightRemovals() {
         lightRemovals = true;
         return this;
@@ -265,7 +271,7 @@ public final class OperatorBuilder {
         Draft draft = draft();
         String brief = draft.compare(wanted);
         if (awaited != null) {
-            // It is there already, so this step tells the store nothing and only waits.
+            // The learner already exists, so this step sends no command and only waits.
             draft.steps.add(new AddLearner(awaited, 0, true));
         }
         if (draft.joint) {

@@ -2,17 +2,17 @@ package org.pdtoolkit.schedule.operator;
 
 import java.util.Locale;
 
-/** What happens to an operator, by the names of PD's metric pd_schedule_operators_count. */
+/** An event in an operator's life cycle, named as in PD's metric pd_schedule_operators_count. */
 public enum OperatorEvent {
-    /** It is in the waiting queue. */
+    /** The operator entered the waiting queue. */
     PUT,
-    /** It is taken out of the waiting queue. */
+    /** The operator was taken from the waiting queue. */
     GET,
     START,
     CREATE,
-    /** Its region was looked at and it goes on. */
+    /** The operator was checked against its region and has unfinished steps. */
     CHECK,
-    /** It runs no longer, for whatever reason. */
+    /** The operator stopped running, for any reason. */
     REMOVE,
 
     FINISH,
@@ -28,7 +28,7 @@ public enum OperatorEvent {
     UNEXPECTED_STATUS,
     EXCEED_MAX_WAITING,
     EXPIRED,
-    /** The waiting queue had it, but it can no longer start. */
+    /** The operator was taken from the waiting queue but can no longer start. */
     CHECK_FAILED,
     DISAPPEAR,
 
@@ -37,9 +37,9 @@ public enum OperatorEvent {
     PROMOTE_TIMEOUT,
     PROMOTE_STALE,
 
-    /** PD has no such event: its next command was found to be a risk for the region. */
+    /** The operator's next command is unsafe for the region. PD has no such event. */
     UNSAFE,
-    /** PD has no such event: a store that it needs has been out of touch for too long. */
+    /** A store that the operator needs has been unreachable for too long. PD has no such event. */
     UNAVAILABLE;
 
     public String text() {

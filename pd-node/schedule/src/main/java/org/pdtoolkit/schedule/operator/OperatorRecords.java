@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The last operator of each region that has ended, for ten minutes. */
+/** Keeps the most recently ended operator of each region for ten minutes. */
 final class OperatorRecords {
     private static final long KEPT_MILLIS = 600_000;
 
-    /** Requests can name any number of regions, including ones that do not exist. */
+    /** Bounds memory, because requests can name any number of regions, even nonexistent ones. */
     static final int RECORDS_MAX = 100_000;
 
-    /** The oldest first. */
+    /** Ended operators by region id, oldest first. */
     private final Map<Long, Operator> byRegion = new LinkedHashMap<>();
 
     void put(Operator ended) {
@@ -24,7 +24,7 @@ final class OperatorRecords {
         }
     }
 
-    /** Null when there is none. */
+    /** Returns the region's last ended operator, or null if there is none. */
     Operator get(long regionId, long now) {
         forgetOld(now);
         return byRegion.get(regionId);

@@ -1,6 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
-/** No operator can do what was asked for; the message says why. */
+/** Thrown when the requested operator cannot be built. The message gives the reason. */
 public final class OperatorRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class OperatorRefused extends RuntimeException {
         this.passing = passing;
     }
 
-    /** Whether the same may be possible in a moment. */
+    /** Returns whether the failure is temporary, so that a retry may succeed. */
     public boolean passing() {
         return passing;
     }

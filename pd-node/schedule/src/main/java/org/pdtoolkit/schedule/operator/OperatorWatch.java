@@ -1,19 +1,19 @@
 package org.pdtoolkit.schedule.operator;
 
 /**
- * Hears what becomes of operators, for logs and metrics.
+ * Receives operator events, for logs and metrics.
  *
- * <p>Thread: called by the owner of the cluster; must not block.
+ * <p>Thread: called by the thread that owns the cluster; must not block.
  */
 public interface OperatorWatch {
     OperatorWatch NONE = (operator, event) -> {};
 
     void happened(Operator operator, OperatorEvent event);
 
-    /** A step is through, so long after the one before. */
+    /** Called when a step finishes, with the time since the previous step finished. */
     default void finished(Operator operator, Step step, long millis) {}
 
-    /** Both hear of everything, this one first. */
+    /** Returns a listener that notifies this listener and then {@code other}. */
     default OperatorWatch and(OperatorWatch other) {
         OperatorWatch one = this;
         return new OperatorWatch() {

@@ -14,15 +14,15 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Runs operators, at most one for a region. An operator starts at once ({@link #add}) or waits for
- * its turn ({@link #offer}); from then on each heartbeat of its region tells how far it has come,
- * and is answered with the next command. Commands that seem to be lost are sent again.
+ * Runs operators, at most one per region. An operator starts immediately ({@link #add}) or enters
+ * the waiting queue ({@link #offer}). Each region heartbeat then advances the operator, and the
+ * next command is sent in response. Commands are resent if no heartbeat arrives.
  *
- * <p>What PD calls the operator controller (pkg/schedule/operator/operator_controller.go). It
- * differs in this: an operator also ends when a store that any later step needs is gone or out of
- * touch, and when its next command would put the region at risk ({@link Hazards}).
+ * <p>This corresponds to PD's operator controller (pkg/schedule/operator/operator_controller.go).
+ * Unlike PD, it also cancels an operator when a store needed by any remaining step is removed or
+ * unreachable, and when the next command is unsafe ({@link Hazards}).
  *
- * <p>Thread: the owner of the cluster. Time is that of {@link Cluster#now()}.
+ * <p>Thread: confined to the thread that owns the cluster. Time comes from {@link Cluster#now()}.
  */
 public final class Operators {
     private final Cluster cluster;
@@ -47,7 +47,7 @@ public final class Operators {
         costs = new StoreCosts(cluster);
     }
 
-    /** One more hears what becomes of operators. */
+    /** Adds a listener for operator events. */
     public void watch(OperatorWatch another) {
         watch = watch.and(another);
     }
@@ -58,8 +58,8 @@ public final class Operators {
     }
 
     /**
-     * Starts operators at once, or none of them. Those that cannot start are canceled, with the
-     * reason in {@link Operator#info()}.
+     * Starts all of the operators immediately, or none of them. Rejected operators are canceled,
+     * with the reason in {@link Operator#info()}.
      */
     public boolean add(List<Operator> operators) {
         if (exceedsLimits(operators)) {
@@ -81,11 +81,12 @@ public final class Operators {
     }
 
     /**
-     * Lets operators wait for their turn, then starts as many as began to wait: not always the same
-     * ones. The two of a merge stand one after the other. Where a replacement ended early, another
-     * operator than the one given may wait: one that goes on with it ({@link Leftovers}).
+     * Adds operators to the waiting queue, then starts the same number of queued operators, which
+     * need not be the same ones. The two operators of a merge must be adjacent in the list. An
+     * operator may be substituted by one that resumes an interrupted replacement ({@link
+     * Leftovers}).
      *
-     * @return how many were taken into the queue
+     * @return the number of operators added to the queue
      */
     public int offer(List<Operator> operators) {
         int taken = 0;
@@ -96,7 +97,8 @@ public final class Operators {
             if (partner != null) {
                 boolean paired = i + 1 < operators.size() && operators.get(i + 1) == partner;
                 if (!paired) {
-                    throw new IllegalArgumentException("a merge without its other operator");
+                    throw new IllegalArgumentException(
+                            "a merge operator must be followed by its partner operator");
                 }
                 entry = List.of(operators.get(i), partner);
                 i++;
@@ -118,7 +120,7 @@ public final class Operators {
         return taken;
     }
 
-    /** Starts the next one that still can. Those that cannot are canceled. */
+    /** Starts the next admissible waiting operator, and cancels the rejected ones before it. */
     private void startWaiting() {
         for (List<Operator> next = waiting.take(cluster.chance());
                 next != null;
@@ -144,7 +146,7 @@ public final class Operators {
         }
     }
 
-    /** Whether a store would have to do more than its limits allow; never for urgent ones. */
+    /** Returns whether the operators would exceed a store limit. Urgent operators are exempt. */
     public boolean exceedsLimits(List<Operator> operators) {
         return costs.exceedLimits(operators);
     }
@@ -175,7 +177,9 @@ public final class Operators {
         }
     }
 
-    /** The region has reported itself, and {@link Cluster#regions()} has the report. */
+    /**
+     * Advances the region's operator. {@link Cluster#regions()} must already contain the heartbeat.
+     */
     public void onHeartbeat(Region region) {
         Operator operator = running.get(region.id());
         if (operator != null) {
@@ -186,7 +190,7 @@ public final class Operators {
         }
     }
 
-    /** To be called every half second or so. */
+    /** Expires waiting operators and resends commands. Call this about every 500 ms. */
     public void tick() {
         long now = cluster.now();
         waiting.takeExpired(now).forEach(operator -> bury(operator, CancelReason.EXPIRED));
@@ -200,7 +204,7 @@ public final class Operators {
             } else if (operator.partner() != null
                     && isOlder(operator, region)
                     && !operator.mergePrepared(region)) {
-                // The keys of the region have changed: the merge would be another one.
+                // The region's key range has changed, so the planned merge is no longer valid.
                 watch.happened(operator, OperatorEvent.DISAPPEAR);
                 cancel(operator, CancelReason.EPOCH_NOT_MATCH);
             } else {
@@ -219,7 +223,7 @@ public final class Operators {
     }
 
     /**
-     * Passes over the steps that are done, then sends the command of the next one.
+     * Skips finished steps, then sends the command of the current step.
      *
      * @param reported see {@link Prospects#against}
      */
@@ -239,7 +243,8 @@ public final class Operators {
             watch.happened(operator, OperatorEvent.PROMOTE_TIMEOUT);
             cancel(operator, CancelReason.TIMEOUT);
         } else if (operator.mergePrepared(region)) {
-            // The source is about to disappear. Cancelling would offer it to its neighbours.
+            // The source is about to disappear. Canceling would let its neighbors choose it as a
+            // merge target.
             resends.plan(operator, cluster.now());
         } else {
             watch.happened(operator, OperatorEvent.CHECK);
@@ -273,7 +278,10 @@ public final class Operators {
         }
     }
 
-    /** Ends the region's operator, and the other one of a merge. Returns whether there was any. */
+    /**
+     * Cancels the region's operator and its merge partner. Returns false if no operator was
+     * running.
+     */
     public boolean cancel(long regionId, CancelReason reason) {
         Operator operator = running.get(regionId);
         if (operator == null) {
@@ -284,7 +292,7 @@ public final class Operators {
         return true;
     }
 
-    /** Ends all that run. */
+    /** Cancels all running operators. */
     public void cancelAll(CancelReason reason) {
         for (Operator operator : List.copyOf(running.values())) {
             if (!operator.status().ended()) {
@@ -298,7 +306,7 @@ public final class Operators {
         end(operator);
     }
 
-    /** Takes out an operator whose status is final. */
+    /** Removes an operator whose status is final. */
     private void end(Operator operator) {
         running.remove(operator.regionId());
         count(operator, -1);
@@ -313,7 +321,7 @@ public final class Operators {
         }
     }
 
-    /** For an operator that never ran. */
+    /** Cancels and records an operator that never started. */
     private void bury(Operator operator, CancelReason reason) {
         operator.cancel(reason, cluster.now());
         record(operator);
@@ -333,42 +341,46 @@ public final class Operators {
         records.put(operator);
     }
 
-    /** The one that runs for the region; null when none does. */
+    /** Returns the region's running operator, or null if there is none. */
     public Operator get(long regionId) {
         return running.get(regionId);
     }
 
-    /** All that run, in the order of their starts. */
+    /** Returns the running operators in start order. */
     public Collection<Operator> running() {
         return Collections.unmodifiableCollection(running.values());
     }
 
-    /** All that wait for their start. */
+    /** Returns the operators in the waiting queue. */
     public List<Operator> waiting() {
         return waiting.all();
     }
 
-    /** How many run that count as this kind; each counts as one only. */
+    /**
+     * Returns the number of running operators of a kind. Each operator counts under one kind only.
+     */
     public int count(Kind kind) {
         return counts.getOrDefault(kind, 0);
     }
 
-    /** The last one of the region that ended in the last ten minutes; null when there is none. */
+    /** Returns the region's last operator that ended in the past ten minutes, or null. */
     public Operator record(long regionId) {
         return records.get(regionId, cluster.now());
     }
 
-    /** The last one of each region that ended since {@code from}, the oldest first. */
+    /** Returns each region's last operator that ended at or after {@code from}, oldest first. */
     public List<Operator> records(long from) {
         return records.since(from, cluster.now());
     }
 
-    /** What the running operators will still change on a store. */
+    /** Returns the remaining influence of the running operators on a store. */
     public StoreInfluence influence(long storeId) {
         return influence.running(storeId);
     }
 
-    /** As {@link #influence(long)} for all stores, but of regions inside {@code span} alone. */
+    /**
+     * Like {@link #influence(long)}, but for all stores and only for regions inside {@code span}.
+     */
     public Influence influence(KeySpan span) {
         Influence sum = new Influence();
         for (Operator operator : running.values()) {
@@ -380,19 +392,19 @@ public final class Operators {
         return sum;
     }
 
-    /** What operators have changed on a store since it last told its load. */
+    /** Returns the influence of operators that finished since the store's last heartbeat. */
     public StoreInfluence recentInfluence(long storeId) {
         return influence.recent(storeId, cluster.stores(), cluster.now());
     }
 
-    /** Tells the leader of a region to stop asking for splits by size or load for a while. */
+    /** Sends a command that temporarily disables size-based and load-based splits of the region. */
     public void disableAutoSplit(Region region) {
         if (region.leader() != null) {
             commands.add(new Command(region, new Command.DisableAutoSplit()));
         }
     }
 
-    /** What is to be sent now, in this order. */
+    /** Removes and returns the pending commands, in the order in which they must be sent. */
     public List<Command> takeCommands() {
         List<Command> taken = commands;
         commands = new ArrayList<>();

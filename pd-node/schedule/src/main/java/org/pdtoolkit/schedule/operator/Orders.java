@@ -16,11 +16,11 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
 
 /**
- * The operators that more than one place makes. For all others there is {@link OperatorBuilder}.
- * Every method may throw {@link OperatorRefused}.
+ * Factory methods for commonly used operators. Use {@link OperatorBuilder} for all others. Every
+ * method may throw {@link OperatorRefused}.
  */
 public final class Orders {
-    /** How the operator of {@link #leaveJoint} describes itself. */
+    /** The description of the operator that {@link #leaveJoint} creates. */
     public static final String LEAVE_JOINT_STATE = "leave-joint-state";
 
     private Orders() {}
@@ -38,7 +38,7 @@ public final class Orders {
                 .build();
     }
 
-    /** Puts {@code peer} in the place of the one on {@code from}. */
+    /** Creates an operator that replaces the peer on store {@code from} with {@code peer}. */
     public static Operator movePeer(
             Cluster cluster,
             Region region,
@@ -53,7 +53,7 @@ public final class Orders {
                 .build();
     }
 
-    /** As {@link #movePeer}; the new peer leads in the end. */
+    /** Like {@link #movePeer}, and makes the new peer the leader. */
     public static Operator moveLeader(
             Cluster cluster,
             Region region,
@@ -69,14 +69,16 @@ public final class Orders {
                 .build();
     }
 
-    /** Works in the joint state too. */
+    /** Creates a leader transfer. The region may be in the joint state. */
     public static Operator transferLeader(
             Cluster cluster, Region region, String description, long to, Kind... kinds) {
         return transferLeader(cluster, region, description, to, List.of(), kinds);
     }
 
     /**
-     * @param any further stores that will do: the region chooses
+     * Creates a leader transfer with alternative targets.
+     *
+     * @param any other acceptable target stores; the region's leader chooses among them
      */
     public static Operator transferLeader(
             Cluster cluster,
@@ -92,7 +94,7 @@ public final class Orders {
                 .build();
     }
 
-    /** As {@link #transferLeader}, even to a store that takes no leaders. */
+    /** Like {@link #transferLeader}, but also allows a store that rejects leaders. */
     public static Operator forceLeader(
             Cluster cluster, Region region, String description, long to, Kind... kinds) {
         return OperatorBuilder.unruled(cluster, region, description)
@@ -102,7 +104,7 @@ public final class Orders {
                 .build();
     }
 
-    /** Brings a region to exactly these stores. */
+    /** Creates an operator that moves a region to exactly the given stores. */
     public static Operator moveRegion(
             Cluster cluster,
             Region region,
@@ -123,7 +125,7 @@ public final class Orders {
                 .build();
     }
 
-    /** Ends the joint state that a region was left in. */
+    /** Creates an operator that takes a region out of the joint state. */
     public static Operator leaveJoint(Cluster cluster, Region region) {
         if (!region.inJointState()) {
             throw new OperatorRefused("the region is not in joint state");
@@ -143,7 +145,7 @@ public final class Orders {
         String brief = Brief.of(draft);
         draft.chooseLeader();
         if (draft.wantedLeader == 0) {
-            // Stores refuse to demote a leader: any other will do then.
+            // Stores reject demoting the leader, so fall back to any other voter.
             draft.forcedLeader = true;
             draft.chooseLeader();
         }
@@ -161,7 +163,7 @@ public final class Orders {
                 LEAVE_JOINT_STATE, brief, region, draft.kinds, draft.steps, cluster.now());
     }
 
-    /** Splits a region; {@code keys} are for {@link Command.SplitPolicy#USE_KEY} only. */
+    /** Creates a split operator. {@code keys} apply only to {@link Command.SplitPolicy#USE_KEY}. */
     public static Operator split(
             Cluster cluster,
             Region region,
@@ -188,10 +190,10 @@ public final class Orders {
     }
 
     /**
-     * Puts {@code source} into its neighbour {@code target}, after moving its peers to the same
-     * stores.
+     * Creates the operators that merge {@code source} into the adjacent {@code target}, after
+     * moving the source's peers to the target's stores.
      *
-     * @return the operator of the source and that of the target; they are added together
+     * @return the source's operator and the target's operator, which must be added together
      */
     public static List<Operator> mergePair(
             Cluster cluster, Region source, Region target, String description, Kind... kinds) {
@@ -236,12 +238,12 @@ public final class Orders {
     }
 
     /**
-     * Spreads a region. New peers do not count for the limits of their stores.
+     * Creates a scatter operator. Added peers are exempt from store limits.
      *
-     * @param peers all that the region is to have, by their stores
-     * @param leader a store; 0: any
-     * @param lightRemovals whether removed peers do not count either
-     * @param kind {@link Kind#ADMIN}: the leader is forced; or {@link Kind#SPLIT_SCATTER}
+     * @param peers all target peers, keyed by store id
+     * @param leader the store of the leader, or 0 for a random voter
+     * @param lightRemovals whether removed peers are also exempt from store limits
+     * @param kind {@link Kind#ADMIN}, which forces the leader, or {@link Kind#SPLIT_SCATTER}
      */
     public static Operator scatter(
             Cluster cluster,

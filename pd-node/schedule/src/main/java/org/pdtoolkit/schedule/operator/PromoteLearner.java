@@ -6,7 +6,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
-/** A learner gets its vote. */
+/** A step that promotes a learner to voter. */
 public record PromoteLearner(Peer peer) implements Step {
     public PromoteLearner {
         peer = peer.as(PeerRole.VOTER);
@@ -34,7 +34,7 @@ public record PromoteLearner(Peer peer) implements Step {
 
     @Override
     public void influence(Region region, Influence sum) {
-        // The data are there already.
+        // The learner already has the data.
     }
 
     @Override

@@ -4,9 +4,11 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Tells a running operator that can still succeed from one that only keeps its region busy. */
+/** Detects running operators that can no longer succeed and would only block their region. */
 final class Prospects {
-    /** A store that is silent for longer holds no operator up any more. */
+    /**
+     * A store without a heartbeat for this long is unreachable, and operators stop waiting for it.
+     */
     static final long UNREACHABLE_MILLIS = 120_000;
 
     private final Cluster cluster;
@@ -16,10 +18,10 @@ final class Prospects {
     }
 
     /**
-     * Why the operator should be given up; null while it may go on.
+     * Returns the reason to cancel the operator, or null if it may continue.
      *
-     * @param reported whether the region has just said how it is: only then can it be told from a
-     *     region that has gone another way
+     * @param reported whether {@code region} comes from a heartbeat just received; only then is the
+     *     region checked for unexpected changes
      */
     CancelReason against(Operator operator, Step current, Region region, boolean reported) {
         if (reported && current.hopeless(cluster, region) != null) {
@@ -30,7 +32,7 @@ final class Prospects {
             return CancelReason.EPOCH_NOT_MATCH;
         }
         if (operator.kinds().contains(Kind.ADMIN)) {
-            // The user who asked for it may know that the store comes back.
+            // The administrator who requested the operator may know that the store will return.
             return null;
         }
         for (Step step :

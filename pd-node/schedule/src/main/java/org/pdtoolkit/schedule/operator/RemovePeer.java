@@ -6,10 +6,11 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
- * A store gives its copy of the region away.
+ * A step that removes a peer from a store.
  *
- * @param light does not count for the limit of the store
- * @param fromDownStore counts as a small region: the store has no work with it
+ * @param light whether the step is exempt from the store limit
+ * @param fromDownStore whether the store is down; the removal then causes no load and is charged as
+ *     a small region
  */
 public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implements Step {
     @Override
@@ -19,7 +20,7 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
 
     @Override
     public long confVerGrowth(Region region) {
-        // A later step may have put a new peer on the same store: the removal still counts.
+        // The removal still counts if a later step has added a new peer on the same store.
         Peer there = region.peerOn(peer.storeId());
         return there == null || there.id() != peer.id() ? 1 : 0;
     }

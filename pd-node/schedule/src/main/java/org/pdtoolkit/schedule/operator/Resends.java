@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * When each running operator is to be looked at again, should its region stay silent. That counts
- * from the last look: PD counts from the start, and sends again what it has only just sent.
+ * Schedules the next check of each running operator, in case its region sends no heartbeat. The
+ * delay is measured from the last check. PD measures it from the operator's start, and so resends
+ * commands that it has only just sent.
  */
 final class Resends {
     private static final long FAST_MILLIS = 2_000;
@@ -18,10 +19,12 @@ final class Resends {
     private final PriorityQueue<Resend> queue =
             new PriorityQueue<>(Comparator.comparingLong(Resend::at));
 
-    /** The one that counts for each region; those before it are passed over when they are due. */
+    /**
+     * The latest entry for each region. Older entries in the queue are skipped when they are due.
+     */
     private final Map<Long, Resend> last = new HashMap<>();
 
-    /** Sooner for steps that take the region a moment only. */
+    /** Schedules the operator's next check, with a shorter delay for fast steps. */
     void plan(Operator operator, long now) {
         if (!operator.status().ended()) {
             Step step = operator.steps().get(operator.currentStep());
@@ -36,7 +39,7 @@ final class Resends {
         }
     }
 
-    /** The next running operator whose time has come; null when there is none. */
+    /** Removes and returns the next running operator that is due, or null if there is none. */
     Operator take(long now) {
         while (!queue.isEmpty() && queue.peek().at() <= now) {
             Resend resend = queue.remove();

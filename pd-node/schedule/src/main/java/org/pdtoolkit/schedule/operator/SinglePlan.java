@@ -9,15 +9,16 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Steps with one change of the peers at a time, for stores without joint consensus and for all that
- * is a single change anyway. The best replacement comes first: it keeps the number of votes.
+ * Builds steps that change one peer at a time. Used for stores without joint consensus and for
+ * operators with a single change. Replacements come first, best one first, because they preserve
+ * the number of voters.
  */
 final class SinglePlan {
     /**
-     * One round: each part may be missing.
+     * One round of steps. Every part is optional.
      *
-     * @param leaderFirst who leads while the peer is added; 0: whoever does
-     * @param leaderThen who leads while the peer is removed; 0: whoever does
+     * @param leaderFirst the leader's store while the peer is added; 0 keeps the current leader
+     * @param leaderThen the leader's store while the peer is removed; 0 keeps the current leader
      */
     private record Round(long leaderFirst, Peer add, Peer promote, long leaderThen, Peer remove) {}
 
@@ -81,7 +82,9 @@ final class SinglePlan {
         }
     }
 
-    /** All rounds of the first class that has any. */
+    /**
+     * Returns the candidate rounds of the first nonempty category: replace, promote, remove, add.
+     */
     private List<Round> rounds() {
         List<Round> rounds = replacements();
         if (!rounds.isEmpty()) {
@@ -110,10 +113,13 @@ final class SinglePlan {
         return rounds;
     }
 
-    /** One peer for another of its role, or a learner for a voter while a learner is promoted. */
+    /**
+     * Returns rounds that replace a peer with one of the same role, or replace a voter with a
+     * learner while another learner is promoted.
+     */
     private List<Round> replacements() {
         List<Round> rounds = new ArrayList<>();
-        // A voter that becomes a learner has to go before it can come back.
+        // A voter that becomes a learner must be removed before it is added again.
         List<Peer> adds =
                 draft.toAdd.values().stream()
                         .filter(add -> !draft.current.containsKey(add.storeId()))
@@ -159,7 +165,7 @@ final class SinglePlan {
         return draft.mayLead(peer, false);
     }
 
-    /** The first of the best; null when there is none. */
+    /** Returns the first round with the highest scores, or null if there is none. */
     private Round best(List<Round> rounds) {
         Round best = null;
         int[] most = null;
@@ -173,14 +179,14 @@ final class SinglePlan {
         return best;
     }
 
-    /** What speaks for a round; the first difference decides. */
+    /** Returns the round's scores, which are compared lexicographically. */
     private int[] merits(Round round) {
         return new int[] {
-            // Replicas stay spread while the steps run.
+            // Keep the replicas isolated while the steps run.
             nearness(round),
-            // No snapshots from a store that is leaving.
+            // Avoid sending snapshots from a store that is being removed.
             round.add == null || draft.up(round.leaderFirst) ? 1 : 0,
-            // A new peer may turn the lead down (tikv#3819).
+            // A newly added peer may reject a leader transfer (tikv#3819).
             -draft.addedAfter(round.leaderFirst) - addedBefore(round),
             bringsLeader(round) ? 1 : 0,
             endsOnLeader(round) ? 1 : 0,

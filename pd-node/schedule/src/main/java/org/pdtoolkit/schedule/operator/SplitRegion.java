@@ -7,9 +7,9 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A region becomes two or more.
+ * A step that splits a region into two or more regions.
  *
- * @param span the region's keys before
+ * @param span the region's key range before the split
  */
 public record SplitRegion(KeySpan span, Command.SplitPolicy policy, List<Bytes> keys)
         implements Step {

@@ -7,8 +7,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * One thing that a region does on command. What a step says depends on the region as it is now: its
- * heartbeats tell how far it has come. The behaviour is that of PD's pkg/schedule/operator/step.go.
+ * One step of an operator. Steps are stateless: progress is derived from the region's latest
+ * heartbeat. The behavior matches PD's pkg/schedule/operator/step.go.
  */
 public sealed interface Step
         permits AddLearner,
@@ -23,46 +23,48 @@ public sealed interface Step
 
     boolean finished(Region region);
 
-    /** By how much the step has raised the region's conf_ver so far. */
+    /** Returns how much this step has increased the region's conf_ver so far. */
     long confVerGrowth(Region region);
 
-    /** Why the step can never be finished any more; null while it can. */
+    /** Returns why the step can no longer finish, or null if it still can. */
     String hopeless(Cluster cluster, Region region);
 
-    /** Whether the step can still be done while only those stores can be reached. */
+    /** Returns whether the step can be executed with only the reachable stores. */
     default boolean possible(LongPredicate reachable) {
         return true;
     }
 
-    /** Adds what the step changes, seen from before it. */
+    /** Adds the step's influence to {@code sum}, given the region before the step. */
     void influence(Region region, Influence sum);
 
     long timeoutMillis(long sizeMib);
 
     /**
-     * What the region's leader has to be told now; null when there is nothing to say.
+     * Returns the command for the region's leader, or null if there is nothing to send.
      *
-     * @param joint whether the stores know several changes in one command
+     * @param joint whether the stores support joint consensus
      */
     Command.Action command(Region region, boolean joint);
 
-    /** In PD's words. */
+    /** Returns the step's description in PD's format. */
     String text();
 
-    /** The label of the step in PD's metrics. */
+    /** Returns the step's label value in PD's metrics. */
     String metricName();
 
-    /** For what copies data: 6 s a MiB, 10 minutes at least. */
+    /** Returns the timeout for steps that copy data: 6 s per MiB, at least 10 minutes. */
     static long slowMillis(long sizeMib) {
         return 1_000 * Math.max(600, 6 * sizeMib);
     }
 
-    /** For what waits for a few heartbeats: 0.6 s a MiB, a minute at least. */
+    /**
+     * Returns the timeout for steps that take a few heartbeats: 0.6 s per MiB, at least 1 minute.
+     */
     static long fastMillis(long sizeMib) {
         return 1_000 * Math.max(60, 6 * sizeMib / 10);
     }
 
-    /** Why nothing can come of a step that needs this store; null when it is in order. */
+    /** Returns an error message if the store is unknown or down, otherwise null. */
     static String unusable(Cluster cluster, long storeId) {
         Store store = cluster.stores().get(storeId);
         if (store == null) {

@@ -5,7 +5,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
-/** Holds what operators cost their stores against the limits of these. */
+/** Charges the costs of operators against store limits. */
 final class StoreCosts {
     private final Cluster cluster;
 
@@ -13,7 +13,7 @@ final class StoreCosts {
         this.cluster = cluster;
     }
 
-    /** Whether a store would have to do more than it is allowed to. Urgent operators always may. */
+    /** Returns whether the operators would exceed a store limit. Urgent operators are exempt. */
     boolean exceedLimits(List<Operator> operators) {
         if (operators.isEmpty() || operators.get(0).priority() == Priority.URGENT) {
             return false;

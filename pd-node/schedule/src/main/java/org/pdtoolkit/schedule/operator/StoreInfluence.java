@@ -3,10 +3,13 @@ package org.pdtoolkit.schedule.operator;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
 /**
- * What operators will change on one store, and what they cost it.
+ * The effect of operators on one store, and their cost against its limits. The first five
+ * components are deltas and may be negative.
  *
- * @param leaders how many more there will be; negative: fewer, as in the next four
- * @param addCost tokens of the store's limit for new peers, as are the next two for their limits
+ * @param leaders the change in the number of leaders
+ * @param addCost tokens of the add-peer limit
+ * @param removeCost tokens of the remove-peer limit
+ * @param snapshotCost tokens of the send-snapshot limit
  */
 public record StoreInfluence(
         long leaders,
@@ -35,7 +38,7 @@ public record StoreInfluence(
         return new StoreInfluence(0, 0, 0, 0, 0, add, remove, snapshot);
     }
 
-    /** In tokens of the store's limit for that change. */
+    /** Returns the cost in tokens of the store limit for the given change. */
     public long cost(Change change) {
         return switch (change) {
             case ADD_PEER -> addCost;
@@ -44,7 +47,7 @@ public record StoreInfluence(
         };
     }
 
-    /** Both together. */
+    /** Returns the sum of both influences. */
     public StoreInfluence plus(StoreInfluence other) {
         return plus(other, 1);
     }

@@ -9,10 +9,11 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Peers drop their data and keep the log only, or the other way round, as each of them says.
+ * A step that switches each peer to witness (log only, no data) or non-witness, according to its
+ * witness flag.
  *
- * @param sender the store whose peer sends the data
- * @param batch whether PD would call it a batch
+ * @param sender the store that sends the snapshot
+ * @param batch whether the step corresponds to PD's {@code BatchSwitchWitness}
  */
 public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) implements Step {
     public SwitchWitnesses {

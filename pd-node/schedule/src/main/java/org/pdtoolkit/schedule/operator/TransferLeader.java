@@ -9,10 +9,9 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Another peer takes over the lead.
+ * A step that transfers the region's leadership. All components are store ids.
  *
- * @param from a store, as are the others
- * @param any further stores that will do; the region's leader chooses
+ * @param any other acceptable target stores; the region's leader chooses among them
  */
 public record TransferLeader(long from, long to, List<Long> any) implements Step {
     public TransferLeader {
@@ -53,7 +52,7 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
                 : Step.unusable(cluster, storeId);
     }
 
-    /** All stores that will do, the one that is wanted most first. */
+    /** Returns all acceptable target stores, the preferred one first. */
     List<Long> targets() {
         List<Long> targets = new ArrayList<>();
         targets.add(to);

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import org.pdtoolkit.schedule.store.Priority;
 
 /**
- * Operators that wait for their start: one queue for each priority. Urgent ones are taken more
- * often, but none of the others waits for ever. The two of a merge wait as one.
+ * The operators that are waiting to start, in one queue per priority. Higher priorities are chosen
+ * more often, but no priority starves. The two operators of a merge form one entry.
  */
 final class WaitingOperators {
     private static final Map<Priority, Integer> WEIGHTS =
@@ -33,20 +33,25 @@ final class WaitingOperators {
     }
 
     /**
-     * @param operators one, or the two of a merge
+     * Adds an entry to the queue.
+     *
+     * @param operators one operator, or the two operators of a merge
      */
     void put(List<Operator> operators) {
         queues.get(operators.get(0).priority()).add(operators);
         counts.merge(operators.get(0).description(), 1, Integer::sum);
     }
 
-    /** The oldest of a priority chosen by chance; null when nothing waits. */
-    List<Operator> take(RandomGenerator chance) {
+    /**
+     * Removes and returns the oldest entry of a priority chosen at random by weight, or null if all
+     * queues are empty.
+     */
+    List<Operator> take(RandomGenerator random) {
         int total = 0;
         for (Priority priority : Priority.values()) {
             total += queues.get(priority).isEmpty() ? 0 : WEIGHTS.get(priority);
         }
-        int drawn = total == 0 ? 0 : chance.nextInt(total);
+        int drawn = total == 0 ? 0 : random.nextInt(total);
         for (Priority priority : Priority.values()) {
             Deque<List<Operator>> queue = queues.get(priority);
             if (!queue.isEmpty()) {
@@ -65,7 +70,7 @@ final class WaitingOperators {
         return operators;
     }
 
-    /** Takes out those that have waited too long. */
+    /** Removes and returns the operators that have waited too long. */
     List<Operator> takeExpired(long now) {
         List<Operator> expired = new ArrayList<>();
         for (Deque<List<Operator>> queue : queues.values()) {
@@ -76,7 +81,7 @@ final class WaitingOperators {
         return expired;
     }
 
-    /** How many wait that describe themselves so; the two of a merge are one. */
+    /** Returns the number of waiting entries with the description. A merge pair counts once. */
     int count(String description) {
         return counts.getOrDefault(description, 0);
     }

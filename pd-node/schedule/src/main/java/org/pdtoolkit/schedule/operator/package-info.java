@@ -1,9 +1,9 @@
 /**
- * Orders to regions: how they are built, run step by step, limited and recorded.
+ * Builds, runs, rate-limits and records operators, which change regions step by step.
  *
  * <p>Start with {@link org.pdtoolkit.schedule.operator.Operators}, which runs them, and {@link
- * org.pdtoolkit.schedule.operator.OperatorBuilder}; {@link org.pdtoolkit.schedule.operator.Command}
- * is what a store is told in the end. May import everything below: region, option, store, rule,
- * hot, cluster.
+ * org.pdtoolkit.schedule.operator.OperatorBuilder}. {@link org.pdtoolkit.schedule.operator.Command}
+ * is the message that is sent to a store. May import all lower packages: region, option, store,
+ * rule, hot, cluster.
  */
 package org.pdtoolkit.schedule.operator;

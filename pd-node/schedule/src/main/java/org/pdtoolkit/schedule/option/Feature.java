@@ -3,18 +3,20 @@ package org.pdtoolkit.schedule.option;
 import java.util.Arrays;
 
 /**
- * What stores can do from some version on. The cluster has the version of its oldest store, in
- * {@link Setting#CLUSTER_VERSION}. As long as that says 0.0.0, no store has told its version and
- * nothing is ruled out.
+ * A TiKV feature that is available from a certain version on. {@link Setting#CLUSTER_VERSION} holds
+ * the version of the oldest store. While it is 0.0.0, no store has reported a version and all
+ * features are enabled.
  */
 public enum Feature {
-    /** Several changes of the peers at once; until then only single ones. */
+    /** Several peer changes in one command. Older stores support only single changes. */
     JOINT_CONSENSUS(5, 0),
-    /** Region heartbeats tell the number of queries. */
+    /** Region heartbeats include query counts. */
     QUERY_STATISTICS(5, 2),
-    /** Peers without data, and back. */
+    /** Switching peers between witness and non-witness. */
     SWITCH_WITNESS(6, 6),
-    /** Store heartbeats tell what reading costs; so do those of 9.0.0 from its first beta on. */
+    /**
+     * Store heartbeats include the CPU usage of reads. Version 9.0.0 has this from its first beta.
+     */
     READ_CPU_STATISTICS(8, 5, 7) {
         @Override
         public boolean in(Settings settings) {
@@ -39,7 +41,7 @@ public enum Feature {
                 || Arrays.compare(parts(version), since) >= 0;
     }
 
-    /** Major, minor, patch, and 0 for what was built before the release. */
+    /** Parses a version into major, minor, patch, and 0 for a pre-release or 1 for a release. */
     private static int[] parts(String version) {
         int[] parts = {0, 0, 0, version.contains("-") ? 0 : 1};
         String[] numbers = version.replaceFirst("^v", "").split("[-+]", 2)[0].split("\\.", -1);

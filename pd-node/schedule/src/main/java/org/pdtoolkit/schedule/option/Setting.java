@@ -15,14 +15,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The replicated settings that scheduling looks at, with PD's names and defaults, in PD's order.
- * What has more than one value (limits of single stores, the list of schedulers) is kept elsewhere.
+ * The replicated settings that scheduling reads, with PD's names and defaults, in PD's order.
+ * Structured settings (per-store limits, the scheduler list) are kept elsewhere.
  */
 public enum Setting {
     MAX_SNAPSHOT_COUNT("schedule.max-snapshot-count", COUNT, 64L),
     MAX_PENDING_PEER_COUNT("schedule.max-pending-peer-count", COUNT, 64L),
     MAX_MERGE_REGION_SIZE("schedule.max-merge-region-size", COUNT, 54L),
-    /** 0: the size in MiB times 10,000. */
+    /** 0 means {@code max-merge-region-size} times 10,000. */
     MAX_MERGE_REGION_KEYS("schedule.max-merge-region-keys", COUNT, 0L),
     SPLIT_MERGE_INTERVAL("schedule.split-merge-interval", DURATION, 3_600_000L),
     SWITCH_WITNESS_INTERVAL("schedule.switch-witness-interval", DURATION, 3_600_000L),
@@ -41,7 +41,7 @@ public enum Setting {
     AFFINITY_SCHEDULE_LIMIT("schedule.affinity-schedule-limit", COUNT, 0L),
     SPLIT_SCATTER_SCHEDULE_LIMIT("schedule.split-scatter-schedule-limit", COUNT, 4L),
     HOT_REGION_CACHE_HITS_THRESHOLD("schedule.hot-region-cache-hits-threshold", COUNT, 3L),
-    /** Peers a minute that a store takes in, where {@code store-limit} says nothing of it. */
+    /** The peers per minute that may be added to a store without its own {@code store-limit}. */
     DEFAULT_ADD_PEER_LIMIT("schedule.default-store-limit.add-peer", RATIO, 15.0),
     DEFAULT_REMOVE_PEER_LIMIT("schedule.default-store-limit.remove-peer", RATIO, 15.0),
     TOLERANT_SIZE_RATIO("schedule.tolerant-size-ratio", RATIO, 0.0),
@@ -75,7 +75,7 @@ public enum Setting {
     LOCATION_LABELS("replication.location-labels", WORDS, List.of()),
     STRICTLY_MATCH_LABEL("replication.strictly-match-label", SWITCH, false),
     ENABLE_PLACEMENT_RULES("replication.enable-placement-rules", SWITCH, true),
-    /** Changes nothing: what is remembered of regions never makes a difference here. */
+    /** Has no effect: caching of rule fits never changes a scheduling decision here. */
     ENABLE_PLACEMENT_RULES_CACHE("replication.enable-placement-rules-cache", SWITCH, false),
     ISOLATION_LEVEL("replication.isolation-level", TEXT, ""),
 
@@ -88,10 +88,10 @@ public enum Setting {
     /** Stores with one of these labels, each written {@code name=value}, get no leaders. */
     REJECT_LEADER_LABELS("label-property.reject-leader", WORDS, List.of()),
 
-    /** That of the oldest store; see {@link Feature}. */
+    /** The version of the oldest store; see {@link Feature}. */
     CLUSTER_VERSION("cluster-version", TEXT, "0.0.0");
 
-    /** What a value is, and so how it is written. */
+    /** The type of a setting's value, which determines its format. */
     public enum Kind {
         /** {@code Long}, not negative. */
         COUNT,
@@ -121,7 +121,7 @@ public enum Setting {
         this.standard = standard;
     }
 
-    /** Section and name, with a dot between them; the name alone at the top. */
+    /** Returns {@code section.name}, or only the name for a top-level setting. */
     public String path() {
         return path;
     }
@@ -130,7 +130,7 @@ public enum Setting {
         return kind;
     }
 
-    /** The value as long as nobody sets another. */
+    /** Returns the default value. */
     public Object standard() {
         return standard;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A value for every {@link Setting}.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 public final class Settings {
     public static final Settings STANDARD =
@@ -19,9 +19,9 @@ public final class Settings {
     }
 
     /**
-     * The same settings but for one.
+     * Returns a copy with one setting changed.
      *
-     * @throws IllegalArgumentException if the value is of another type than the setting's kind says
+     * @throws IllegalArgumentException if the value's type does not match the setting's kind
      */
     public Settings with(Setting setting, Object value) {
         boolean fits =
@@ -34,7 +34,11 @@ public final class Settings {
                 };
         if (!fits) {
             throw new IllegalArgumentException(
-                    setting.path() + " is a " + setting.kind() + ", not " + value);
+                    setting.path()
+                            + " expects a value of kind "
+                            + setting.kind()
+                            + ", but got "
+                            + value);
         }
         Object[] changed = values.clone();
         changed[setting.ordinal()] = value instanceof List<?> list ? List.copyOf(list) : value;

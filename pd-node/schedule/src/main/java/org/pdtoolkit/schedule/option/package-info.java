@@ -1,5 +1,5 @@
 /**
- * What operators of a cluster can set about scheduling: one row a setting.
+ * The scheduling settings that administrators can change, one enum constant per setting.
  *
  * <p>Start with {@link org.pdtoolkit.schedule.option.Setting}. May import the JDK only.
  */

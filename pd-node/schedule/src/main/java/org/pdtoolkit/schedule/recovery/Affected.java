@@ -8,7 +8,10 @@ import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.TableKey;
 
-/** What may have lost data: tables, regions of TiDB's own data, and what is empty now. */
+/**
+ * Collects the tables and TiDB meta regions that may have lost data, and the newly created empty
+ * regions.
+ */
 final class Affected {
     private final TreeSet<Long> metaRegions = new TreeSet<>(Long::compareUnsigned);
     private final TreeSet<Long> tables = new TreeSet<>();

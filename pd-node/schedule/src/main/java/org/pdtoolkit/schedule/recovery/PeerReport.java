@@ -3,12 +3,13 @@ package org.pdtoolkit.schedule.recovery;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * What a store tells of one of its peers, whether the region works or not.
+ * A store's report on one of its peers, which is sent whether or not the region is available.
  *
- * @param region its keys, epoch and peers as this peer knows them; no peers: it has no data yet
- * @param term as are the next two, of its Raft state
- * @param forced it leads its region by force, without most of the voters
- * @param merging it is about to take in another region
+ * @param region the key range, epoch and peers as this peer knows them; has no peers if this peer
+ *     has no data yet
+ * @param term the peer's Raft term
+ * @param forced whether the peer is a force leader, which leads without a quorum
+ * @param merging whether the region is about to commit a merge as its target
  */
 public record PeerReport(
         long storeId,

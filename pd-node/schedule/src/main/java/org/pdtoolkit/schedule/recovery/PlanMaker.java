@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Finds out what each store has to do at a stage, from what all of them have reported. */
+/** Computes each store's plan for a recovery stage from the reports of all stores. */
 final class PlanMaker {
     private static final Epoch FIRST_EPOCH = new Epoch(1, 1);
 
@@ -30,12 +30,15 @@ final class PlanMaker {
         this.affected = affected;
     }
 
-    /** Some peer of the region has to lead although most voters are gone. */
+    /** Returns whether the region has lost its quorum and needs a force leader. */
     private boolean needsHelp(Region region) {
         return !survivors.canElect(region);
     }
 
-    /** The peer that has lost least: the one with the newest log, and of equals one that votes. */
+    /**
+     * Returns the peer with the most up-to-date log. Ties prefer TiKV to TiFlash, then voters to
+     * learners.
+     */
     private PeerReport best(Region region) {
         Comparator<PeerReport> better =
                 Comparator.comparing(PeerReport::term, Long::compareUnsigned)
@@ -63,7 +66,10 @@ final class PlanMaker {
         return store != null && store.info().tiflash();
     }
 
-    /** A TiFlash peer that would have to lead is given up for the next best. */
+    /**
+     * Tombstones each TiFlash peer that would become the force leader, so that the next best peer
+     * is chosen.
+     */
     Plans giveUpTiflash() {
         Plans plans = new Plans();
         for (PeerReport newest : reported.all()) {
@@ -78,8 +84,11 @@ final class PlanMaker {
     }
 
     /**
-     * @param merging only regions that are about to take in another one: a forced leader writes to
-     *     the log, after which the other region could not be taken in any more
+     * Selects force leaders for the regions without a quorum.
+     *
+     * @param merging selects only regions that are about to commit a merge; these go first, because
+     *     a force leader appends to its log, after which its region could no longer be merged into
+     *     the target
      */
     Plans force(boolean merging) {
         Plans plans = new Plans();
@@ -118,7 +127,7 @@ final class PlanMaker {
         for (PeerReport newest : reported.all()) {
             long id = newest.region().id();
             PeerReport leader = needsHelp(newest.region()) ? reported.forcedLeader(id) : null;
-            // Without a leader it is part of a split that has just become known.
+            // A region without a force leader comes from a split that was only just discovered.
             if (leader != null) {
                 plans.of(leader.storeId()).demotions.add(new Demotion(id, lost(leader)));
                 affected.add(leader.region());
@@ -128,7 +137,7 @@ final class PlanMaker {
             for (PeerReport report : ofRegion) {
                 Region region = report.region();
                 if (reported.get(region.id()) == null && needsHelp(region)) {
-                    // Newer regions have its keys.
+                    // Newer regions cover this region's key range.
                     plans.of(report.storeId()).tombstones.add(region.id());
                     affected.add(region);
                 }
@@ -138,10 +147,10 @@ final class PlanMaker {
     }
 
     /**
-     * Makes empty regions where there are none.
+     * Creates empty regions for the key ranges that no region covers.
      *
-     * @param ids two for each of {@link #holes}
-     * @param sure whether to go on although a peer still has some of the keys
+     * @param ids two ids for each of the {@link #holes}
+     * @param sure whether to continue even if an existing peer overlaps such a range
      */
     Plans create(List<Long> ids, boolean sure) {
         Plans plans = new Plans();
@@ -182,7 +191,7 @@ final class PlanMaker {
                 "can't find available store(exclude tiflash) to create new region");
     }
 
-    /** A peer that is there but not among the newest regions may have the only copy of its data. */
+    /** Fails if a peer overlaps a hole, because that peer may hold the only copy of its data. */
     private void refuseOverlaps(Map<KeySpan, Long> holes) {
         TreeMap<Bytes, KeySpan> byStart = new TreeMap<>();
         holes.keySet().forEach(hole -> byStart.put(hole.start(), hole));
@@ -207,7 +216,10 @@ final class PlanMaker {
         return hole != null && hole.getValue().overlaps(region.span());
     }
 
-    /** Forced leaders step down: that is what an empty plan says. */
+    /**
+     * Returns an empty plan for each store with a force leader, which makes the force leaders step
+     * down.
+     */
     Plans release() {
         Plans plans = new Plans();
         for (List<PeerReport> ofRegion : reported.byRegion()) {

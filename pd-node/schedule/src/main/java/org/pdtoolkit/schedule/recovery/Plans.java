@@ -9,9 +9,9 @@ import org.pdtoolkit.schedule.recovery.RecoveryPlan.Demotion;
 import org.pdtoolkit.schedule.recovery.RecoveryPlan.Force;
 import org.pdtoolkit.schedule.region.Region;
 
-/** The plans of all stores for one round, while they are being made. */
+/** Collects the plans of all stores for one round. */
 final class Plans {
-    /** One store's. */
+    /** The mutable plan of one store. */
     static final class Draft {
         final List<Long> tombstones = new ArrayList<>();
         final List<Demotion> demotions = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Plans {
         return drafts.isEmpty();
     }
 
-    /** Stores that are asked for nothing get an empty plan: they just report. */
+    /** Returns the store's plan. A store with nothing to do gets an empty plan and only reports. */
     RecoveryPlan plan(long storeId, long step) {
         Draft draft = drafts.getOrDefault(storeId, new Draft());
         Force force =
@@ -46,7 +46,7 @@ final class Plans {
                 force);
     }
 
-    /** What is to be done, in words, by {@code store N}. */
+    /** Returns descriptions of the planned actions, keyed by {@code store N}. */
     Map<String, List<String>> texts() {
         Map<String, List<String>> texts = new TreeMap<>();
         drafts.forEach(

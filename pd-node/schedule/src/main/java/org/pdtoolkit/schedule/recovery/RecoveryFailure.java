@@ -1,6 +1,6 @@
 package org.pdtoolkit.schedule.recovery;
 
-/** The recovery cannot go on; the message is for people. */
+/** Thrown when the recovery cannot continue. The message is shown to the user. */
 final class RecoveryFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 

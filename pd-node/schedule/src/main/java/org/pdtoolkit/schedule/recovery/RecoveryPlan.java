@@ -5,14 +5,14 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * What a store is to do next. It reports again when that is done. An empty plan has all its forced
- * leaders step down, one with an empty {@link Force} does not.
+ * The next recovery actions for a store, which reports again after executing them. An empty plan
+ * makes all its force leaders step down, but a plan with an empty {@link Force} does not.
  *
- * @param step the store's report is to name it
- * @param tombstones regions whose peer here is given up
- * @param demotions regions that go on without some voters
- * @param creations empty regions to be made, each with one peer on this store
- * @param force null when there is nothing of it
+ * @param step the step number that the store must echo in its report
+ * @param tombstones the regions whose peer on this store is tombstoned
+ * @param demotions the regions whose failed voters are demoted
+ * @param creations the empty regions to create, each with one peer on this store
+ * @param force the force leader request, or null
  */
 public record RecoveryPlan(
         long step,
@@ -21,9 +21,9 @@ public record RecoveryPlan(
         List<Region> creations,
         Force force) {
 
-    /** The region's forced leader makes learners of these peers. */
+    /** Instructs the region's force leader to demote the given peers to learners. */
     public record Demotion(long regionId, List<Peer> lost) {}
 
-    /** Peers that are to lead these regions although most voters are gone. */
+    /** Instructs the store's peers to become force leaders of the given regions. */
     public record Force(List<Long> lostStores, List<Long> regionIds) {}
 }

@@ -1,16 +1,18 @@
 package org.pdtoolkit.schedule.recovery;
 
-/** A request that does not fit the cluster as it is. */
+/** Thrown when a recovery request is not valid in the cluster's current state. */
 public final class RecoveryRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong. */
+    /** The reason for the rejection. */
     public enum Problem {
         RUNNING,
         NOT_RUNNING,
         NO_STORE,
         STORE_UNKNOWN,
-        /** The store sends heartbeats, or this leader is too new to know that it does not. */
+        /**
+         * The store is sending heartbeats, or this leader is too new to know that it has stopped.
+         */
         STORE_CONNECTED
     }
 
@@ -27,7 +29,7 @@ public final class RecoveryRefused extends RuntimeException {
         return problem;
     }
 
-    /** 0: it is not about a store. */
+    /** Returns the store that the problem concerns, or 0 if there is none. */
     public long storeId() {
         return storeId;
     }

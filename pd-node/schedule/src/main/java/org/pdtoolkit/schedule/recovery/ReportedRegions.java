@@ -17,8 +17,8 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * The cluster as the stores that are left see it: of each region the newest epoch, and of regions
- * that overlap the newest one only.
+ * The regions as reported by the surviving stores. Keeps the newest epoch of each region, and only
+ * the newest of overlapping regions.
  */
 final class ReportedRegions {
     private static final Comparator<PeerReport> BY_EPOCH =
@@ -33,7 +33,9 @@ final class ReportedRegions {
     private final Map<Long, List<Peer>> orphans = new HashMap<>();
 
     /**
-     * @param reports of all stores that are asked
+     * Combines the reports.
+     *
+     * @param reports the reports of all surviving stores
      */
     ReportedRegions(Collection<List<PeerReport>> reports, Survivors survivors) {
         for (List<PeerReport> ofStore : reports) {
@@ -58,7 +60,10 @@ final class ReportedRegions {
         }
     }
 
-    /** Peers whose store is there and does not have them: they were given up in a round before. */
+    /**
+     * Returns the peers that their surviving store did not report; an earlier round tombstoned
+     * them.
+     */
     private static List<Peer> orphans(
             Region region, List<PeerReport> reports, Survivors survivors) {
         return region.peers().stream()
@@ -76,12 +81,14 @@ final class ReportedRegions {
         return other == null || !other.getValue().region().span().overlaps(span);
     }
 
-    /** The newest regions, in the order of their keys. */
+    /** Returns the newest regions in key order. */
     Collection<PeerReport> all() {
         return byStart.values();
     }
 
-    /** Null when the region is not among the newest. */
+    /**
+     * Returns the region's newest report, or null if the region is not among the newest regions.
+     */
     PeerReport get(long regionId) {
         return newest.get(regionId);
     }
@@ -90,7 +97,7 @@ final class ReportedRegions {
         return peers.getOrDefault(regionId, List.of());
     }
 
-    /** Every report of every store. */
+    /** Returns all reports of all stores, grouped by region. */
     Collection<List<PeerReport>> byRegion() {
         return peers.values();
     }
@@ -99,12 +106,15 @@ final class ReportedRegions {
         return orphans.getOrDefault(regionId, List.of());
     }
 
-    /** The peer that leads by force; null when none does. */
+    /** Returns the report of the region's force leader, or null if there is none. */
     PeerReport forcedLeader(long regionId) {
         return peersOf(regionId).stream().filter(PeerReport::forced).findFirst().orElse(null);
     }
 
-    /** Keys that no region has, each with the store of the region before or after them; or 0. */
+    /**
+     * Returns the uncovered key ranges, each with the store of an adjacent region, or 0 if there is
+     * no region.
+     */
     Map<KeySpan, Long> holes() {
         Map<KeySpan, Long> holes = new LinkedHashMap<>();
         Bytes end = Bytes.EMPTY;

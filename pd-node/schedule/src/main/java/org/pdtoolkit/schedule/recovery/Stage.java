@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far a recovery is. Stages follow one another in this order; one without anything to do is
- * left out. The texts are those of PD's API.
+ * A stage of unsafe recovery. Stages run in this order, and a stage with nothing to do is skipped.
+ * The messages match PD's API.
  */
 enum Stage {
     IDLE(""),
-    /** Stores tell what they have. */
+    /** The stores report their peers. */
     COLLECT("Unsafe recovery enters collect report stage"),
-    /** A TiFlash peer has the newest data, but cannot lead. */
+    /** Tombstones TiFlash peers that have the newest data, because they cannot be leaders. */
     GIVE_UP_TIFLASH("Unsafe recovery enters tombstone TiFlash learner stage"),
-    /** Regions that are about to take in another one have to finish that first. */
+    /** Regions that are about to commit a merge must finish it first. */
     FORCE_MERGING("Unsafe recovery enters force leader for commit merge stage"),
     FORCE("Unsafe recovery enters force leader stage"),
     DEMOTE("Unsafe recovery enters demote Failed voter stage"),
     CREATE("Unsafe recovery enters create empty region stage"),
-    /** Forced leaders step down, and regions elect their leaders. */
+    /** Force leaders step down, and the regions elect leaders normally. */
     RELEASE("Unsafe recovery enters exit force leader stage"),
     FINISHED("Unsafe recovery Finished"),
     FAILED("Unsafe recovery Failed: ");
@@ -38,9 +38,9 @@ enum Stage {
     }
 
     /**
-     * The stages to look at after this one, itself included: its plans may not have been enough.
-     * Before regions are made anew, all stages before that have their turn once more, for a region
-     * that works again may have told of others that do not.
+     * Returns the stages to try next, including this one, whose plans may not have been sufficient.
+     * All earlier stages are tried again before empty regions are created, because a recovered
+     * region may have revealed other unavailable regions.
      */
     List<Stage> next() {
         List<Stage> next = new ArrayList<>();

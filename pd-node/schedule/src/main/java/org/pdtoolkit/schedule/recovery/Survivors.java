@@ -8,18 +8,19 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Who is left.
+ * The failed and the surviving stores.
  *
- * @param lost stores that were given up
- * @param alive those that are asked for reports
- * @param guess whatever is not alive counts as lost: nobody said which stores are
+ * @param lost the stores declared as failed
+ * @param alive the stores that are asked for reports
+ * @param guess auto-detect mode: no failed stores were specified, so every store that is not alive
+ *     counts as failed
  */
 record Survivors(Set<Long> lost, Set<Long> alive, boolean guess) {
     boolean isLost(Peer peer) {
         return lost.contains(peer.storeId()) || (guess && !alive.contains(peer.storeId()));
     }
 
-    /** Whether the region can elect a leader by itself, and leave a joint state. */
+    /** Returns whether the region can elect a leader and leave a joint state without help. */
     boolean canElect(Region region) {
         return quorum(region, PeerRole.DEMOTING_VOTER) && canElectAfterJoint(region);
     }
@@ -29,7 +30,9 @@ record Survivors(Set<Long> lost, Set<Long> alive, boolean guess) {
     }
 
     /**
-     * @param other votes too, in this half of the joint state
+     * Returns whether one half of the joint configuration has a live majority.
+     *
+     * @param other the role that votes in this half, in addition to {@code VOTER}
      */
     private boolean quorum(Region region, PeerRole other) {
         int more = 0;
@@ -42,9 +45,9 @@ record Survivors(Set<Long> lost, Set<Long> alive, boolean guess) {
     }
 
     /**
-     * The peers that the region has to go on without.
+     * Returns the failed peers that must be demoted.
      *
-     * @param orphans peers that their stores do not have any more
+     * @param orphans peers that no longer exist on their stores
      */
     List<Peer> lostOf(Region region, List<Peer> orphans) {
         List<Peer> found = new ArrayList<>();

@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.recovery.RecoveryPlan.Demotion;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Plans in the words of PD's API, which people and tools read. */
+/** Formats recovery plans exactly as PD's API does, because users and tools read the output. */
 final class Texts {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -18,7 +18,7 @@ final class Texts {
         return ids.stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
     }
 
-    /** Whole seconds as Go writes them: {@code 1m30s}. */
+    /** Formats whole seconds as a Go duration, for example {@code 1m30s}. */
     static String duration(long millis) {
         long seconds = millis / 1_000;
         String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
@@ -33,7 +33,7 @@ final class Texts {
                 + demotion.lost().stream().map(Texts::of).collect(Collectors.joining(", "));
     }
 
-    /** The space at the start stands there in PD too. */
+    /** Formats a peer. The leading space matches PD's output. */
     private static String of(Peer peer) {
         String role =
                 switch (peer.role()) {

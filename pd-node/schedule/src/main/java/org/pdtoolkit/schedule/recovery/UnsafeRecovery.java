@@ -15,27 +15,29 @@ import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Leads regions out of the loss of most of their voters. In each round every store that is left
- * gets a plan on its heartbeat and reports all its peers when it has done it; what they say decides
- * what comes next ({@link Stage}). It ends when every region can elect a leader and no key is left
- * without a region. Meanwhile nothing is scheduled.
+ * Recovers regions that have lost a majority of their voters. In each round, every surviving store
+ * receives a plan in its heartbeat response, executes it, and reports all its peers. The reports
+ * determine the next {@link Stage}. Recovery finishes when every region can elect a leader and
+ * every key is covered by a region. Scheduling is halted until then.
  *
- * <p>What cannot be repaired ends it as failed, after the forced leaders have stepped down.
+ * <p>After an unrecoverable error, the force leaders step down and the recovery ends as failed.
  *
- * <p>Thread: the owner of the cluster. A new leader of PD knows nothing of it: people ask again.
+ * <p>Thread: confined to the thread that owns the cluster. The state is not persisted, so the user
+ * must repeat the request after a PD leader change.
  */
 public final class UnsafeRecovery {
     private static final long PLAN_MILLIS = 60_000;
 
     /**
-     * What somebody asks for.
+     * A request to start unsafe recovery.
      *
-     * @param lostStores they never come back
-     * @param guess no stores are named: every store that is not known to be there is lost
-     * @param timeoutMillis for all of it
-     * @param planMillis a store that has not reported after so long gets its plan again; 0: as long
-     *     as PD waits
-     * @param sure empty regions may overlap peers that are still there
+     * @param lostStores the stores that have failed permanently
+     * @param guess auto-detect mode: no stores are specified, and every store not known to be alive
+     *     counts as failed
+     * @param timeoutMillis the timeout for the whole recovery
+     * @param planMillis the time after which a plan is resent to a store that has not reported; 0
+     *     for PD's default
+     * @param sure whether new empty regions may overlap existing peers
      */
     public record Request(
             Set<Long> lostStores,
@@ -52,10 +54,10 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Something that has happened.
+     * An entry in the recovery's progress log.
      *
      * @param at monotonic milliseconds
-     * @param actions by {@code store N}
+     * @param actions the planned actions, keyed by {@code store N}
      */
     public record Event(
             String info, long at, Map<String, List<String>> actions, List<String> details) {}
@@ -64,10 +66,10 @@ public final class UnsafeRecovery {
     private final List<Event> events = new ArrayList<>();
     private final List<Region> forgotten = new ArrayList<>();
 
-    /** Of stores that are left; null: not in this round. */
+    /** The report of each surviving store; null if the store has not reported in this round. */
     private final Map<Long, List<PeerReport>> reports = new TreeMap<>(Long::compareUnsigned);
 
-    /** When a store gets its plan again. */
+    /** For each store, the time after which its plan is resent. */
     private final Map<Long, Long> plannedUntil = new HashMap<>();
 
     private final List<Long> spareIds = new ArrayList<>();
@@ -90,9 +92,9 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Whether {@link #start} can be asked for this.
+     * Checks that the request may be passed to {@link #start}.
      *
-     * @throws RecoveryRefused if not
+     * @throws RecoveryRefused if the request is not valid
      */
     public void check(Request wanted) {
         if (running()) {
@@ -113,9 +115,10 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Begins. The lost stores are out of the cluster already.
+     * Starts the recovery. The failed stores must already have been removed from the cluster.
      *
-     * @param firstStep higher than any of an earlier recovery, also under another leader
+     * @param firstStep must exceed the steps of all earlier recoveries, including those under other
+     *     leaders
      */
     public void start(Request wanted, long firstStep) {
         if (running()) {
@@ -141,7 +144,9 @@ public final class UnsafeRecovery {
         enter(Stage.COLLECT, new Plans());
     }
 
-    /** Has forced leaders step down and ends. What stores are doing they finish. */
+    /**
+     * Aborts the recovery and makes the force leaders step down. Stores finish their current plans.
+     */
     public void abort() {
         if (!running()) {
             throw new RecoveryRefused(Problem.NOT_RUNNING, 0);
@@ -152,11 +157,11 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * A store has sent a heartbeat.
+     * Processes a store heartbeat.
      *
-     * @param reportedStep of the plan that it has carried out
-     * @param reported all its peers; null when the heartbeat has no report
-     * @return what it is to do now; null for nothing
+     * @param reportedStep the step of the plan that the store has executed
+     * @param reported all peers of the store; null if the heartbeat has no report
+     * @return the store's next plan, or null if there is none
      */
     public RecoveryPlan heard(long storeId, long reportedStep, List<PeerReport> reported) {
         if (!running()) {
@@ -181,7 +186,10 @@ public final class UnsafeRecovery {
         return running() ? plan(storeId) : null;
     }
 
-    /** Plans are derived from the reported key ranges, and new regions need unused ids. */
+    /**
+     * Validates a report, because plans are derived from its key range and new regions need unused
+     * ids.
+     */
     private void validate(PeerReport report) {
         Region region = report.region();
         String problem =
@@ -226,7 +234,7 @@ public final class UnsafeRecovery {
         PlanMaker maker = new PlanMaker(cluster, survivors, reported, affected);
         for (Stage next : stage.next()) {
             if (next == Stage.CREATE && !hasIds(2 * maker.holes())) {
-                // The next heartbeat tries again.
+                // Retry on the next heartbeat.
                 return;
             }
             Plans found =
@@ -262,7 +270,10 @@ public final class UnsafeRecovery {
         return true;
     }
 
-    /** Regions that are not as they were are reported anew, and must not seem out of date then. */
+    /**
+     * Evicts changed regions from the cache, so that their next heartbeats are not rejected as
+     * stale.
+     */
     private void forget(ReportedRegions reported) {
         List<Long> ids = new ArrayList<>();
         cluster.regions()
@@ -279,7 +290,9 @@ public final class UnsafeRecovery {
         ids.forEach(id -> forgotten.add(cluster.regions().remove(id)));
     }
 
-    /** Regions that the last recovery has had forgotten; each is handed out once. */
+    /**
+     * Returns the regions that recovery has evicted from the cache. Each region is returned once.
+     */
     public List<Region> takeForgotten() {
         List<Region> taken = List.copyOf(forgotten);
         forgotten.clear();
@@ -287,7 +300,8 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * The first failure counts. Forced leaders step down before all ends: they block their regions.
+     * Fails the recovery and keeps the first error. Force leaders step down before the recovery
+     * ends, because they block their regions.
      */
     private void fail(String reason) {
         error = error == null ? reason : error;
@@ -341,12 +355,15 @@ public final class UnsafeRecovery {
         return details;
     }
 
-    /** All that has happened since the start. */
+    /** Returns all events since the recovery started. */
     public List<Event> events() {
         return List.copyOf(events);
     }
 
-    /** All that has happened, and while it runs at the end who is waited for. */
+    /**
+     * Returns all events. While the recovery runs, a final entry lists the stores that have not
+     * reported.
+     */
     public List<Event> show() {
         if (stage == Stage.IDLE) {
             return List.of();

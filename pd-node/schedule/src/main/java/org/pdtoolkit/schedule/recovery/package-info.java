@@ -1,8 +1,9 @@
 /**
- * Brings regions back that have lost most of their voters for good, at the price of the last
- * writes. Stores tell all that they have, round after round, and get a plan each time.
+ * Unsafe recovery: restores regions that have permanently lost a majority of their voters, at the
+ * cost of their most recent writes. In each round the stores report all their peers and receive a
+ * plan.
  *
- * <p>Start reading at {@link org.pdtoolkit.schedule.recovery.UnsafeRecovery}. May import: {@code
- * schedule.cluster} and what that imports. Source: PD's {@code pkg/unsaferecovery}.
+ * <p>Start with {@link org.pdtoolkit.schedule.recovery.UnsafeRecovery}. May import {@code
+ * schedule.cluster} and its imports. Source: PD's {@code pkg/unsaferecovery}.
  */
 package org.pdtoolkit.schedule.recovery;

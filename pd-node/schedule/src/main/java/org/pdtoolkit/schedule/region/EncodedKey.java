@@ -4,9 +4,9 @@ import java.util.HexFormat;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Reads and writes the keys that TiDB and transactional clients write: groups of eight bytes,
- * filled up with zeros, each followed by 255 less the number of zeros. The order of encoded keys is
- * that of plain ones (TiDB util/codec, {@code EncodeBytes}).
+ * Encodes and decodes the memcomparable keys of TiDB and transactional clients. A key is split into
+ * zero-padded groups of eight bytes, each followed by 255 minus the padding length. The encoding
+ * preserves key order (TiDB util/codec, {@code EncodeBytes}).
  */
 public final class EncodedKey {
     private static final int GROUP = 8;
@@ -14,9 +14,9 @@ public final class EncodedKey {
     private EncodedKey() {}
 
     /**
-     * The plain key.
+     * Returns the raw key.
      *
-     * @throws IllegalArgumentException if {@code key} is not encoded in this way
+     * @throws IllegalArgumentException if {@code key} is not validly encoded
      */
     public static Bytes decode(Bytes key) {
         byte[] plain = new byte[key.size()];
@@ -43,7 +43,7 @@ public final class EncodedKey {
         }
     }
 
-    /** The key as stores keep it. */
+    /** Returns the encoded form of a raw key, as stores keep it. */
     public static Bytes encode(Bytes plain) {
         byte[] key = new byte[(plain.size() / GROUP + 1) * (GROUP + 1)];
         for (int from = 0, to = 0; from <= plain.size(); from += GROUP, to += GROUP + 1) {
@@ -56,7 +56,7 @@ public final class EncodedKey {
         return Bytes.wrap(key);
     }
 
-    /** A group as Go's {@code %q} writes it. */
+    /** Formats a group like Go's {@code %q}. */
     private static String quoted(Bytes key, int group) {
         StringBuilder text = new StringBuilder("group bytes \"");
         for (int i = group; i <= group + GROUP; i++) {

@@ -1,13 +1,16 @@
 package org.pdtoolkit.schedule.region;
 
 /**
- * How often a region has changed.
+ * A region epoch.
  *
- * @param version grows with every split and merge
- * @param confVer grows with every change of the peers
+ * @param version increases with every split and merge
+ * @param confVer increases with every configuration change
  */
 public record Epoch(long version, long confVer) {
-    /** Whether either part is lower than in {@code other}: what says so is out of date. */
+    /**
+     * Returns whether this epoch is stale, that is, whether either part is lower than in {@code
+     * other}.
+     */
     public boolean behind(Epoch other) {
         return Long.compareUnsigned(version, other.version) < 0
                 || Long.compareUnsigned(confVer, other.confVer) < 0;

@@ -5,25 +5,27 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Regions by their ids: a trie over the bits of the spread id, six a level, whose nodes keep only
- * the slots in use.
+ * A map from id to region, implemented as a hash array mapped trie with six bits per level.
  *
- * <p>{@link #copy()} takes constant time. Both maps then share all nodes, and each copies a node
- * the first time it changes it.
+ * <p>{@link #copy()} takes constant time. Both maps then share all nodes and copy a node on first
+ * write.
  *
- * <p>Thread: one at a time; a map and its copy may belong to two.
+ * <p>Thread: not thread-safe, but a map and its copy may be used by different threads.
  */
 final class IdMap {
     private static final int BITS = 6;
 
-    /** Odd, so that no two ids are spread to the same number, and irregular in its upper bits. */
+    /**
+     * The hash multiplier. It is odd, so that distinct ids never collide, and it mixes the upper
+     * bits well.
+     */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final Object[] NOTHING = {};
 
     private Node root = new Node(null);
 
-    /** Nodes with this owner are in no copy, so they may be changed in place. */
+    /** Nodes with this owner are not shared with a copy, so they may be changed in place. */
     private Object owner = new Object();
 
     private int size;
@@ -31,10 +33,10 @@ final class IdMap {
     private static final class Node {
         private final Object owner;
 
-        /** Which of the 64 slots are in use; {@link #slots} holds only these. */
+        /** A bitmap of the 64 slots that are in use. {@link #slots} holds only those slots. */
         private long used;
 
-        /** Regions and nodes. */
+        /** Each element is a region or a child node. */
         private Object[] slots = NOTHING;
 
         Node(Object owner) {
@@ -51,7 +53,7 @@ final class IdMap {
             return copy;
         }
 
-        /** Null when the slot is not in use. */
+        /** Returns the slot's content, or null if the slot is unused. */
         Object get(long bit) {
             return (used & bit) == 0 ? null : slots[position(bit)];
         }
@@ -82,9 +84,7 @@ final class IdMap {
         }
     }
 
-    /**
-     * The slot of an id in a node so many levels below the root. Eleven levels tell all ids apart.
-     */
+    /** Returns the bitmap bit of an id at the given depth. Eleven levels distinguish all ids. */
     private static long bit(long id, int level) {
         return 1L << (((id * SPREAD) << (level * BITS)) >>> (Long.SIZE - BITS));
     }
@@ -101,7 +101,7 @@ final class IdMap {
         return size;
     }
 
-    /** Null when there is none. */
+    /** Returns the region, or null if there is none. */
     Region get(long id) {
         Object slot = root;
         for (int level = 0; slot instanceof Node node; level++) {
@@ -110,7 +110,7 @@ final class IdMap {
         return slot instanceof Region region && region.id() == id ? region : null;
     }
 
-    /** Adds a region, or replaces the one with its id. */
+    /** Adds a region, or replaces the region with the same id. */
     void put(Region region) {
         root = root.ownedBy(owner);
         put(root, region, 0);
@@ -148,7 +148,7 @@ final class IdMap {
         if (node.get(bit) instanceof Node child) {
             Node own = child.ownedBy(owner);
             remove(own, id, level + 1);
-            // A region alone in a node moves up, so that the way to it is never longer than needed.
+            // Collapse a node that holds a single region, to keep lookup paths short.
             boolean alone = own.slots.length == 1 && own.slots[0] instanceof Region;
             node.set(bit, alone ? own.slots[0] : own);
         } else {
@@ -156,7 +156,7 @@ final class IdMap {
         }
     }
 
-    /** Shows all regions in an order that depends on their ids only. */
+    /** Visits all regions, in an order that depends only on their ids. */
     void each(Consumer<Region> action) {
         each(root, action);
     }
@@ -172,9 +172,10 @@ final class IdMap {
     }
 
     /**
-     * Some regions in the order of {@link #each}.
+     * Returns the next page of regions in the order of {@link #each}.
      *
-     * @param after the region before them, whether it is still here or not; null: none
+     * @param after the last region of the previous page, which may have been removed since; null
+     *     for the first page
      */
     List<Region> part(Region after, int limit) {
         List<Region> found = new ArrayList<>(Math.min(limit, size));

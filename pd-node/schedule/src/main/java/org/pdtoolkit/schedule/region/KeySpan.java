@@ -5,9 +5,9 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The keys from {@code start} until before {@code end}, compared as unsigned bytes.
+ * The half-open key range {@code [start, end)}. Keys are compared as unsigned bytes.
  *
- * @param end empty: there is no end
+ * @param end empty if the range is unbounded
  */
 public record KeySpan(Bytes start, Bytes end) {
     public static final KeySpan ALL = new KeySpan(Bytes.EMPTY, Bytes.EMPTY);
@@ -16,7 +16,7 @@ public record KeySpan(Bytes start, Bytes end) {
         return start.compareTo(key) <= 0 && beforeEnd(key);
     }
 
-    /** Whether all of {@code other} lies in this span. */
+    /** Returns whether {@code other} lies entirely within this range. */
     public boolean covers(KeySpan other) {
         return start.compareTo(other.start) <= 0
                 && (end.isEmpty() || (!other.end.isEmpty() && other.end.compareTo(end) <= 0));
@@ -26,7 +26,7 @@ public record KeySpan(Bytes start, Bytes end) {
         return other.beforeEnd(start) && beforeEnd(other.start);
     }
 
-    /** What is left without {@code other}: nothing, one or two spans. */
+    /** Returns the zero, one or two ranges that remain after removing {@code other}. */
     public List<KeySpan> minus(KeySpan other) {
         if (!overlaps(other)) {
             return List.of(this);

@@ -5,37 +5,39 @@ import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Places in the order of their keys, each with a position that counts from 0: a B+ tree that knows
- * how much is below each node.
+ * A B+ tree of {@link Place} entries, ordered by start key. Each node tracks its subtree size, so
+ * entries can also be accessed by zero-based position.
  *
- * <p>{@link #copy()} takes constant time. Both trees then share all nodes, and each copies a node
- * the first time it changes it. Nodes filled in key order stay full; one that shrinks below a
- * quarter is merged with a neighbour if both fit into one.
+ * <p>{@link #copy()} takes constant time. Both trees then share all nodes and copy a node on first
+ * write. Nodes filled in key order stay full. A node that is less than a quarter full is merged
+ * with a sibling if both fit into one node.
  *
- * <p>Thread: one at a time; a tree and its copy may belong to two.
+ * <p>Thread: not thread-safe, but a tree and its copy may be used by different threads.
  */
 final class KeyTree {
     private static final int FANOUT = 32;
 
-    /** Null: empty. */
+    /** Null if the tree is empty. */
     private Node root;
 
-    /** Nodes with this owner are in no copy, so they may be changed in place. */
+    /** Nodes with this owner are not shared with a copy, so they may be changed in place. */
     private Object owner = new Object();
 
     private static final class Node {
         private final Object owner;
         private final boolean leaf;
 
-        /** Places in a leaf, else nodes. */
+        /** Entries in a leaf, child nodes otherwise. */
         private final Object[] slots = new Object[FANOUT];
 
-        /** At most the first key below, and above all keys of the neighbour on the left. */
+        /**
+         * A lower bound for this subtree's keys that is greater than all keys of the left sibling.
+         */
         private Bytes low;
 
         private int count;
 
-        /** Places below. */
+        /** The number of entries in this subtree. */
         private int size;
 
         Node(Object owner, boolean leaf, Bytes low) {
@@ -59,7 +61,7 @@ final class KeyTree {
             return (Node) slots[at];
         }
 
-        /** The child, to be changed in place. */
+        /** Returns the child for modification, copying it first if it is shared. */
         Node ownChild(int at) {
             Node child = child(at).ownedBy(owner);
             slots[at] = child;
@@ -78,7 +80,7 @@ final class KeyTree {
             return leaf ? 1 : ((Node) slot).size;
         }
 
-        /** The last slot whose key is not above {@code key}; -1 when there is none. */
+        /** Returns the index of the last slot whose key is at most {@code key}, or -1. */
         int floor(Bytes key) {
             int from = 0;
             int until = count;
@@ -129,7 +131,7 @@ final class KeyTree {
         return root == null ? 0 : root.size;
     }
 
-    /** The place at a position in {@code [0, size)}. */
+    /** Returns the entry at a position in {@code [0, size)}. */
     Place get(int position) {
         int left = position;
         Node node = root;
@@ -144,7 +146,7 @@ final class KeyTree {
         return node.place(left);
     }
 
-    /** Shows the places at positions in {@code [from, until)}, which must exist, in their order. */
+    /** Visits the entries at positions {@code [from, until)} in order. The positions must exist. */
     void each(int from, int until, Consumer<Place> action) {
         if (from < until) {
             each(root, from, until, action);
@@ -168,7 +170,7 @@ final class KeyTree {
         }
     }
 
-    /** The last place that does not start above {@code key}; null when there is none. */
+    /** Returns the last entry whose start key is at most {@code key}, or null. */
     Place atOrBelow(Bytes key) {
         Node node = root;
         int at = node == null ? -1 : node.floor(key);
@@ -179,12 +181,12 @@ final class KeyTree {
         if (at >= 0) {
             return node.place(at);
         }
-        // All keys of the last node are above: the place is the last one of its neighbour, if any.
+        // All keys in this node are greater, so the result is the last entry to its left, if any.
         int position = floor(key);
         return position < 0 ? null : get(position);
     }
 
-    /** Position of the last place that does not start above {@code key}; -1 when there is none. */
+    /** Returns the position of the last entry whose start key is at most {@code key}, or -1. */
     int floor(Bytes key) {
         int before = 0;
         Node node = root;
@@ -204,13 +206,15 @@ final class KeyTree {
         return before + node.floor(key);
     }
 
-    /** Position of the first place that does not start below {@code key}; the size if none. */
+    /**
+     * Returns the position of the first entry whose start key is at least {@code key}, or the size.
+     */
     int ceiling(Bytes key) {
         int floor = floor(key);
         return floor >= 0 && get(floor).start().equals(key) ? floor : floor + 1;
     }
 
-    /** Adds a place, or replaces the one that starts there. */
+    /** Adds an entry, or replaces the entry with the same start key. */
     void put(Place place) {
         if (root == null) {
             root = new Node(owner, true, place.start());
@@ -225,7 +229,10 @@ final class KeyTree {
         }
     }
 
-    /** Returns a new neighbour on the right if the node, which must be owned, had to be split. */
+    /**
+     * Inserts into a node that this tree owns. Returns the new right sibling if the node split,
+     * otherwise null.
+     */
     private Node put(Node node, Place place) {
         if (place.start().compareTo(node.low) < 0) {
             node.low = place.start();
@@ -263,7 +270,7 @@ final class KeyTree {
         return right;
     }
 
-    /** Removes the place that starts there, if there is one. */
+    /** Removes the entry with the given start key, if there is one. */
     void remove(Bytes start) {
         int position = floor(start);
         if (position < 0 || !get(position).start().equals(start)) {

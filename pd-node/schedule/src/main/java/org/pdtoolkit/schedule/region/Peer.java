@@ -7,7 +7,7 @@ import java.util.Objects;
  *
  * @param id unsigned, unique in the cluster
  * @param storeId unsigned
- * @param witness keeps the log but no data
+ * @param witness whether the peer keeps only the Raft log and no data
  */
 public record Peer(long id, long storeId, PeerRole role, boolean witness) {
     public Peer {

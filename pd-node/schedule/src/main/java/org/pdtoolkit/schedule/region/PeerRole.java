@@ -1,6 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
-/** What a peer is in its Raft group. The order is that of metapb.PeerRole. */
+/** The role of a peer in its Raft group. The order matches metapb.PeerRole. */
 public enum PeerRole {
     VOTER,
     LEARNER,
@@ -9,7 +9,7 @@ public enum PeerRole {
     /** Becomes a learner when the joint state ends. */
     DEMOTING_VOTER;
 
-    /** Whether the peer takes part in a configuration that is being changed. */
+    /** Returns whether this role exists only in the joint state. */
     public boolean joint() {
         return this == INCOMING_VOTER || this == DEMOTING_VOTER;
     }

@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.region;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Where a region starts. The ordered indexes hold places, since a region is replaced with every
- * heartbeat, and its place only when its keys change.
+ * The start key and id of a region. The ordered indexes hold these entries instead of regions,
+ * because every heartbeat replaces the region while the entry changes only with the key range.
  */
 record Place(Bytes start, long id) {}

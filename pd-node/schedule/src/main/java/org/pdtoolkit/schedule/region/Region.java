@@ -6,15 +6,16 @@ import java.util.Objects;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * A region as its leader reported it last, or as it was read from disk.
+ * A region as last reported by its leader, or as loaded from disk.
  *
- * <p>Thread: safe, immutable. A million of them are kept, so every field counts.
+ * <p>Thread: immutable and thread-safe. The cache may hold a million instances, so every field
+ * costs memory.
  */
 public final class Region {
     /**
-     * A peer that its leader has not heard of for a while.
+     * A peer that has stopped responding to its leader.
      *
-     * @param seconds for how long
+     * @param seconds how long the peer has been down
      */
     public record DownPeer(Peer peer, long seconds) {}
 
@@ -24,7 +25,7 @@ public final class Region {
     private final long term;
     private final Bytes rest;
 
-    // The next four only ever change to equal ones, see shareWith().
+    // The next four fields are only ever replaced by equal values; see {@link #shareWith}.
     private Bytes start;
     private Bytes end;
     private List<Peer> peers;
@@ -36,13 +37,14 @@ public final class Region {
     private final RegionDetails details;
 
     /**
-     * In which leadership of this member a store reported it: a number, or one of the two below.
+     * The number of this member's leadership in which a store reported the region, or one of the
+     * two constants below.
      */
     private int reportedIn;
 
     private static final int NEVER = 0;
 
-    /** Until the index takes it in. */
+    /** Marks a heartbeat that has not been added to the index yet. */
     private static final int JUST_NOW = -1;
 
     private Region(Builder from) {
@@ -62,15 +64,15 @@ public final class Region {
         reportedIn = from.reportedIn;
     }
 
-    /** The same peer from the list, so that one object is kept. */
+    /** Returns the equal instance from the peer list, if any, to avoid keeping a duplicate. */
     private Peer ownOf(Peer peer) {
         Peer own = peer == null ? null : peer(peer.id());
         return own != null && own.equals(peer) ? own : peer;
     }
 
     /**
-     * Takes over what is equal in the report before, so that only one of both is kept. To be called
-     * before other threads see this region.
+     * Reuses the keys and peers of the cached region if they are equal, to save memory. Must be
+     * called before this region is published to other threads.
      */
     void shareWith(Region known) {
         shareKeys(known.start, known.end);
@@ -80,13 +82,15 @@ public final class Region {
         }
     }
 
-    /** Takes over equal keys, which neighbours have. Either may be null. */
+    /**
+     * Reuses equal key instances, such as those of adjacent regions. Either argument may be null.
+     */
     void shareKeys(Bytes knownStart, Bytes knownEnd) {
         start = start.equals(knownStart) ? knownStart : start;
         end = end.equals(knownEnd) ? knownEnd : end;
     }
 
-    /** Unsigned. */
+    /** Returns the region id, which is unsigned. */
     public long id() {
         return id;
     }
@@ -99,7 +103,7 @@ public final class Region {
         return start;
     }
 
-    /** Empty: there is no end. */
+    /** Returns the end key, which is empty if the range is unbounded. */
     public Bytes endKey() {
         return end;
     }
@@ -112,19 +116,19 @@ public final class Region {
         return peers;
     }
 
-    /** Null when unknown. */
+    /** Returns the leader, or null if it is unknown. */
     public Peer leader() {
         return leader;
     }
 
-    /** Raft term of the report; 0 when unknown. */
+    /** Returns the Raft term from the heartbeat, or 0 if it is unknown. */
     public long term() {
         return term;
     }
 
     /**
-     * What else stores say of the region's nature, newer versions too: passed on as it came. Empty
-     * for nearly all.
+     * Returns the remaining region metadata, including fields from newer TiKV versions, which is
+     * passed through unchanged. Empty for almost all regions.
      */
     public Bytes rest() {
         return rest;
@@ -134,7 +138,7 @@ public final class Region {
         return downPeers;
     }
 
-    /** Peers that miss a part of the log or of the data. */
+    /** Returns the peers that lag behind in the log or lack data. */
     public List<Peer> pendingPeers() {
         return pendingPeers;
     }
@@ -148,8 +152,8 @@ public final class Region {
     }
 
     /**
-     * Whether a store ever reported it to this member; else it came from disk or from the leader.
-     * Whether that was since this leadership began, {@link RegionReads#reported} knows.
+     * Returns whether this region came from a heartbeat, rather than from disk or the PD leader.
+     * {@link RegionReads#reported} returns whether the heartbeat was in the current term.
      */
     public boolean reported() {
         return reportedIn != NEVER;
@@ -159,7 +163,10 @@ public final class Region {
         return reportedIn == leadership || reportedIn == JUST_NOW;
     }
 
-    /** A report that comes now is one of this leadership. Before other threads see this region. */
+    /**
+     * Stamps a new heartbeat with the current leadership. Must be called before this region is
+     * published to other threads.
+     */
     void takenIn(int leadership) {
         if (reportedIn == JUST_NOW) {
             reportedIn = leadership;
@@ -179,7 +186,7 @@ public final class Region {
         return mine == (other.leader == null ? 0 : other.leader.id());
     }
 
-    /** Whether each peer is the same to its store, see {@link StoreRegions.Part}. */
+    /** Returns whether every peer has the same {@link StoreRegions.Part} in both regions. */
     boolean samePeers(Region other) {
         return sameLeader(other)
                 && peers.equals(other.peers)
@@ -187,8 +194,8 @@ public final class Region {
     }
 
     /**
-     * Whether at most size, load, the term and the time that a peer has been down differ. A newer
-     * heartbeat {@code other} may omit the buckets, which stores report separately.
+     * Returns whether the regions differ only in size, load, term and the down time of peers. A
+     * newer heartbeat {@code other} may omit the buckets, which stores report separately.
      */
     boolean sameButForLoad(Region other) {
         return sameKeys(other)
@@ -200,7 +207,7 @@ public final class Region {
                 && details.equals(other.details.inheriting(details));
     }
 
-    /** Whether the same peers are down and pending, no matter for how long. */
+    /** Returns whether the same peers are down and pending, ignoring the down time. */
     private boolean sameTroubles(Region other) {
         return samePeerIds(pendingPeers, other.pendingPeers)
                 && downPeers.size() == other.downPeers.size()
@@ -216,7 +223,7 @@ public final class Region {
         return wanted.stream().allMatch(w -> peers.stream().anyMatch(p -> p.id() == w.id()));
     }
 
-    /** Null when the region has no peer there. */
+    /** Returns the peer on the store, or null if there is none. */
     public Peer peerOn(long storeId) {
         for (Peer peer : peers) {
             if (peer.storeId() == storeId) {
@@ -226,7 +233,7 @@ public final class Region {
         return null;
     }
 
-    /** Null when no peer has that id. */
+    /** Returns the peer with the id, or null if there is none. */
     public Peer peer(long peerId) {
         for (Peer peer : peers) {
             if (peer.id() == peerId) {
@@ -245,7 +252,7 @@ public final class Region {
         return false;
     }
 
-    /** Null when the peer is not reported down. */
+    /** Returns the peer's down status, or null if it is not reported down. */
     public DownPeer down(long peerId) {
         for (DownPeer down : downPeers) {
             if (down.peer().id() == peerId) {
@@ -255,7 +262,7 @@ public final class Region {
         return null;
     }
 
-    /** Whether a change of the peers is half done. */
+    /** Returns whether the region is in a joint configuration. */
     public boolean inJointState() {
         for (Peer peer : peers) {
             if (peer.role().joint()) {
@@ -265,7 +272,7 @@ public final class Region {
         return false;
     }
 
-    /** Neither down nor pending peers. */
+    /** Returns whether the region has no down or pending peers. */
     public boolean healthy() {
         return downPeers.isEmpty() && pendingPeers.isEmpty();
     }
@@ -286,7 +293,7 @@ public final class Region {
         return new Builder(id);
     }
 
-    /** Collects the parts of a region; what is not given is empty or unknown. */
+    /** Builds a region. Unset properties are empty or unknown. */
     public static final class Builder {
         private final long id;
         private KeySpan span = KeySpan.ALL;

@@ -4,13 +4,13 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Buckets and replication status of a region. Only some stores report them.
+ * The buckets and replication status of a region. Only some stores report them.
  *
- * @param bucketVersion grows when the buckets change; 0 without them
- * @param buckets the keys at which the region is divided, with its first and last one
- * @param replication whether the region is in both places, in the protocol's word; empty if its
- *     store does not say so
- * @param replicationId the state of the cluster that this was found in
+ * @param bucketVersion increases when the buckets change; 0 if there are no buckets
+ * @param buckets the bucket boundaries, including the region's start and end keys
+ * @param replication the region's DR replication state, as named in the protocol; empty if the
+ *     store does not report it
+ * @param replicationId the id of the cluster's DR state that the status refers to
  */
 public record RegionDetails(
         long bucketVersion, List<Bytes> buckets, String replication, long replicationId) {

@@ -1,17 +1,17 @@
 package org.pdtoolkit.schedule.region;
 
 /**
- * What a region's leader reported of size and load.
+ * The size and load from a region heartbeat. Bytes and keys read and written, queries and CPU time
+ * cover the interval since the previous heartbeat.
  *
- * @param sizeMib approximate size; what is not empty counts as at least 1
- * @param keys approximate number of keys
- * @param writtenBytes since the report before, as are the next five
- * @param queries reads and writes together
- * @param cpuMillis of the leader's store
- * @param intervalSeconds how long that was; 0 when unknown
- * @param writtenQueries those of {@code queries} that wrote
- * @param kvMib size of the data before compression
- * @param columnarMib the same of the copies in columns
+ * @param sizeMib the approximate size; at least 1 for a nonempty region
+ * @param keys the approximate number of keys
+ * @param queries the total of read and write queries
+ * @param cpuMillis CPU time on the leader's store
+ * @param intervalSeconds the length of the interval; 0 if unknown
+ * @param writtenQueries the write queries among {@code queries}
+ * @param kvMib the uncompressed size of the data
+ * @param columnarMib the uncompressed size of the columnar replicas
  */
 public record RegionFlow(
         long sizeMib,
@@ -28,7 +28,7 @@ public record RegionFlow(
         int columnarMib) {
     public static final RegionFlow NONE = new RegionFlow(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** A report that does not tell reads and writes apart. */
+    /** Creates a flow that does not distinguish read queries from write queries. */
     public RegionFlow(
             long sizeMib,
             long keys,
@@ -60,12 +60,12 @@ public record RegionFlow(
 
     private static final long MIB = 1L << 20;
 
-    /** A rate over a shorter or longer time says nothing. */
+    /** Rates are meaningful only for intervals within these bounds. */
     private static final long INTERVAL_SECONDS_MIN = 3;
 
     private static final long INTERVAL_SECONDS_MAX = 300;
 
-    /** Whole MiB of a reported size; at least 1 of what is not empty. */
+    /** Converts a reported size to whole MiB. A nonzero size is at least 1. */
     public static long mib(long bytes) {
         return bytes == 0 ? 0 : Math.max(1, bytes / MIB);
     }
@@ -86,14 +86,17 @@ public record RegionFlow(
                 columnarMib);
     }
 
-    /** One of the amounts above by the time in which it came together; 0 if that is no use. */
+    /** Returns the amount per second of the interval, or 0 if the interval is out of bounds. */
     long perSecond(long amount) {
         return intervalSeconds < INTERVAL_SECONDS_MIN || intervalSeconds > INTERVAL_SECONDS_MAX
                 ? 0
                 : amount / intervalSeconds;
     }
 
-    /** Same size and keys, and as many bytes read and written when rounded to the unit. */
+    /**
+     * Returns whether size and keys are equal, and read and written bytes are equal after rounding
+     * to the unit.
+     */
     boolean similar(RegionFlow other, long unit) {
         return sizeMib == other.sizeMib
                 && keys == other.keys

@@ -6,12 +6,12 @@ import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * All regions of the cluster, by key, by id and by store. Regions never overlap.
+ * The region cache, indexed by key, by id and by store. Regions never overlap.
  *
- * <p>A report goes through {@link #newerThan}, {@link #complete}, {@link #isNews} and {@link #put},
- * in this order.
+ * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #isNews} and {@link
+ * #put}, in this order.
  *
- * <p>Thread: the owner of the cluster; other threads read {@link #snapshot()}.
+ * <p>Thread: confined to the thread that owns the cluster. Other threads read {@link #snapshot()}.
  */
 public final class RegionIndex extends Regions {
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
@@ -20,21 +20,21 @@ public final class RegionIndex extends Regions {
     private boolean bucketsChanged;
 
     /**
-     * What {@link #newerThan} found to overlap a report, for the {@link #put} that follows. The
-     * keys are null when it may have changed since.
+     * The key range whose overlaps {@link #newerThan} cached for the following {@link #put}. Null
+     * if the cached overlaps may be stale.
      */
     private KeySpan overlapKeys;
 
     private List<Region> overlaps = List.of();
 
     /**
-     * The known region that makes {@code candidate} out of date: one that overlaps it with a higher
-     * version, or the same region with a higher version, conf_ver or term. Null when there is none.
-     * Equal epochs are fine: the leader moved, or the load changed.
+     * Returns the cached region that makes {@code candidate} stale, or null if there is none. That
+     * is an overlapping region with a higher version, or the same region with a higher version,
+     * conf_ver or term. An equal epoch is not stale: the leader or the load may have changed.
      *
-     * <p>A region that was made anew by unsafe recovery has version and conf_ver 1 and is never out
-     * of date. One of all keys is not taken for such: it may be the first of the cluster, which has
-     * since been split.
+     * <p>A region recreated by unsafe recovery has version and conf_ver 1 and is never stale. This
+     * does not apply to a region that covers all keys, which may be the cluster's first region from
+     * before a split.
      */
     public Region newerThan(Region candidate) {
         Epoch epoch = candidate.epoch();
@@ -59,9 +59,10 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * The report with the size and keys that are known, if its leader has not measured them yet: it
-     * then says 0, and at least 1 MiB of a region that it found to be empty. The known buckets are
-     * kept while buckets are enabled and the region's key range stays the same.
+     * Fills in missing fields of a heartbeat from the cached region. A size of 0 means that the
+     * leader has not measured the region yet (an empty region reports at least 1 MiB), so the
+     * cached size and key count are kept. The cached buckets are kept while buckets are enabled and
+     * the key range is unchanged.
      */
     public Region complete(Region report) {
         return withKnownSize(bucketsEnabled ? withKnownBuckets(report) : report);
@@ -89,11 +90,11 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Whether a report is worth a {@link #put}. It is not if at most its term, the keys read and
-     * written, or the time that a peer has been down are other than before; the known region then
-     * stays as it is, with its term.
+     * Returns whether a heartbeat requires a {@link #put}. Returns false if only the term, the keys
+     * read and written, or the down time of a peer changed; the cached region then keeps its old
+     * term.
      *
-     * @param flowUnit bytes read and written are compared as multiples of this
+     * @param flowUnit read and written bytes are rounded to this unit before they are compared
      */
     public boolean isNews(Region report, long flowUnit) {
         Region known = get(report.id());
@@ -105,9 +106,9 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Takes a region in, in place of the one with its id and of all that it overlaps.
+     * Adds a region, replacing the region with the same id and all overlapping regions.
      *
-     * @return those that had to go, without the one of the same id
+     * @return the removed regions, except the one with the same id
      */
     public List<Region> put(Region region) {
         region.takenIn(leadership);
@@ -180,7 +181,7 @@ public final class RegionIndex extends Regions {
         return overlaps;
     }
 
-    /** Returns what was removed; null when there was nothing. */
+    /** Removes a region and returns it, or returns null if it was not cached. */
     public Region remove(long id) {
         Region region = get(id);
         if (region != null) {
@@ -211,7 +212,7 @@ public final class RegionIndex extends Regions {
         }
     }
 
-    /** The peers are the same; only what they bring may have changed. */
+    /** Updates the size and load totals for a region whose peers are unchanged. */
     private void recount(Region known, Region region) {
         count(known, -1);
         count(region, 1);
@@ -227,29 +228,29 @@ public final class RegionIndex extends Regions {
         reported += reported(region) ? sign : 0;
     }
 
-    /** What a store holds; nothing for an unknown one. */
+    /** Returns the regions on a store. The result is empty for an unknown store. */
     public StoreRegions on(long storeId) {
         return byStore.getOrDefault(storeId, StoreRegions.NONE);
     }
 
     /**
-     * Some regions in the order of {@link #each}, which is how they lie in memory: to go over all
-     * of them is several times as quick as by their keys.
+     * Returns the next page of regions in the order of {@link #each}. This order follows the memory
+     * layout, so a full scan is several times faster than in key order.
      *
-     * @param after the last region of the part before; null: from the beginning
+     * @param after the last region of the previous page; null for the first page
      */
     public List<Region> part(Region after, int limit) {
         return byId.part(after, limit);
     }
 
-    /** Sum of the approximate sizes of all regions, each counted once. */
+    /** Returns the total approximate size of all regions, counting each region once. */
     public long sizeMib() {
         return sizeMib;
     }
 
     /**
-     * A leadership begins: what was reported in an earlier one is only something known by now.
-     * Takes no longer for many regions than for few.
+     * Starts a new leadership, in which no region counts as reported yet. The cost does not depend
+     * on the number of regions.
      */
     public void forgetReports() {
         leadership++;
@@ -257,14 +258,14 @@ public final class RegionIndex extends Regions {
         byStore.values().forEach(StoreRegions::forgetReports);
     }
 
-    /** How many regions were reported since this leadership began. */
+    /** Returns the number of regions that have sent a heartbeat in this term. */
     public int reported() {
         return reported;
     }
 
     /**
-     * The regions as they are now, for any thread and for good. Takes constant time; hand it over
-     * in a way that makes it visible, such as a volatile field.
+     * Returns an immutable snapshot in constant time. Any thread may read it if it is published
+     * safely, for example through a volatile field.
      */
     public RegionReads snapshot() {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);

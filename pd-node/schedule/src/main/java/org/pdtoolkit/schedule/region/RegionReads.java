@@ -9,33 +9,33 @@ import java.util.function.ToLongFunction;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The questions that clients ask about regions. What {@link RegionIndex#snapshot()} returns answers
- * them to any thread, always from one state of all regions.
+ * Read-only region queries. The instance returned by {@link RegionIndex#snapshot()} is thread-safe
+ * and gives a consistent view of all regions.
  */
 public interface RegionReads {
-    /** Null when there is none. */
+    /** Returns the region with the id, or null if there is none. */
     Region get(long id);
 
-    /** The region whose keys include {@code key}; null in a hole. */
+    /** Returns the region that contains {@code key}, or null if no region does. */
     Region at(Bytes key);
 
-    /** The region that starts where {@code region} ends; null at the end and before a hole. */
+    /** Returns the region that starts where {@code region} ends, or null if there is none. */
     Region next(Region region);
 
-    /** The region that ends where {@code region} starts; null at the start and behind a hole. */
+    /** Returns the region that ends where {@code region} starts, or null if there is none. */
     Region previous(Region region);
 
     /**
-     * Regions that hold any key of {@code span}, in key order.
+     * Returns the regions that overlap {@code span}, in key order.
      *
-     * @param limit at most so many; 0 or less: all
+     * @param limit the maximum number of regions; 0 or less for no limit
      */
     List<Region> scan(KeySpan span, int limit);
 
-    /** Whether a store reported the region since this member leads. */
+    /** Returns whether the region has sent a heartbeat since this member became the leader. */
     boolean reported(Region region);
 
-    /** Whether a report tells at most the size and load of a region that has reported before. */
+    /** Returns whether a heartbeat changes only the size and load of an already reported region. */
     default boolean isRoutine(Region report) {
         Region known = get(report.id());
         return known != null
@@ -44,23 +44,21 @@ public interface RegionReads {
                 && known.sameButForLoad(report);
     }
 
-    /** Whether the stores' configuration enables buckets. Clients get buckets only then. */
+    /** Returns whether the stores' configuration enables buckets. Clients get buckets only then. */
     boolean bucketsEnabled();
 
-    /** How many regions hold any key of {@code span}; quick however many they are. */
+    /** Returns the number of regions that overlap {@code span}, without scanning them. */
     int count(KeySpan span);
 
-    /** What no region covers, in key order. */
+    /** Returns the key ranges that no region covers, in key order. */
     List<KeySpan> holes();
 
     int size();
 
-    /** Shows all regions, in an order that depends on their ids only. */
+    /** Visits all regions, in an order that depends only on their ids. */
     void each(Consumer<Region> action);
 
-    /**
-     * The regions with the largest measure, falling; of equal ones that with the lower id first.
-     */
+    /** Returns the top regions by {@code measure}, in descending order. Lower ids win ties. */
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
         Comparator<Region> rising =
                 Comparator.comparingLong(measure)

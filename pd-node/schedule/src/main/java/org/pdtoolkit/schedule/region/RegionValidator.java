@@ -10,7 +10,7 @@ public final class RegionValidator {
     /** Far above any replica count; it bounds the work that is quadratic in a region's peers. */
     public static final int PEERS_MAX = 256;
 
-    /** The reason for refusing a request whose id the id pool has ignored. */
+    /** The error message for a request with an id that the id allocator has ignored. */
     public static final String ID_TOO_LARGE =
             "an id is too close to 2^64 to have been allocated by PD; get ids from AllocID";
 
@@ -22,7 +22,7 @@ public final class RegionValidator {
             return "the region id is 0";
         }
         if (!region.endKey().isEmpty() && region.startKey().compareTo(region.endKey()) >= 0) {
-            return "start_key is not below end_key";
+            return "start_key must be less than end_key";
         }
         List<Peer> peers = region.peers();
         if (peers.size() > PEERS_MAX) {

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 
-/** The regions by id and by key: what {@link RegionIndex} and its snapshots answer from. */
+/**
+ * The regions by id and by key. Implements the queries of {@link RegionIndex} and its snapshots.
+ */
 class Regions implements RegionReads {
     final IdMap byId;
     final KeyTree byStart;
 
-    /** Counts the times that this member began to lead. */
+    /** Incremented each time this member becomes the leader. */
     int leadership;
 
     boolean bucketsEnabled;
@@ -35,7 +37,7 @@ class Regions implements RegionReads {
         return byId.get(id);
     }
 
-    /** The region at a position of a tree over some or all of these regions. */
+    /** Returns the region at a position in a tree that indexes some or all of these regions. */
     final Region get(KeyTree places, int position) {
         return byId.get(places.get(position).id());
     }
@@ -60,13 +62,16 @@ class Regions implements RegionReads {
         return previous != null && previous.endKey().equals(region.startKey()) ? previous : null;
     }
 
-    /** Position of the first region of the tree that holds a key of the span, or is above it. */
+    /**
+     * Returns the position of the first region that contains the span's start key or starts after
+     * it.
+     */
     final int first(KeyTree places, KeySpan span) {
         int floor = places.floor(span.start());
         return floor >= 0 && get(places, floor).contains(span.start()) ? floor : floor + 1;
     }
 
-    /** Position behind the last region of the tree that starts in the span or below it. */
+    /** Returns the position after the last region that starts before the span's end key. */
     static int end(KeyTree places, KeySpan span) {
         return span.end().isEmpty() ? places.size() : places.ceiling(span.end());
     }

@@ -4,24 +4,24 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The regions with a peer on one store, by what that peer is. All counts and sums are kept, so
- * asking for them costs nothing.
+ * The regions with a peer on one store, grouped by the peer's role. Counts and totals are
+ * maintained incrementally, so reading them is cheap.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class StoreRegions {
     private static final Part[] PARTS = Part.values();
 
     static final StoreRegions NONE = new StoreRegions(new Regions());
 
-    /** What a peer is to its store. */
+    /** A category of the peers on a store. */
     public enum Part {
         LEADER,
         FOLLOWER,
         LEARNER,
-        /** Counted here and as one of the three above. */
+        /** A witness also counts as a leader, follower or learner. */
         WITNESS,
-        /** Counted here and as one of the first three. */
+        /** A pending peer also counts as a leader, follower or learner. */
         PENDING
     }
 
@@ -33,7 +33,9 @@ public final class StoreRegions {
     private long writtenKeysPerSecond;
 
     /**
-     * @param regions all regions, which this object looks up ids in
+     * Creates an empty index.
+     *
+     * @param regions all regions, used to look up region ids
      */
     StoreRegions(Regions regions) {
         this.regions = regions;
@@ -61,9 +63,9 @@ public final class StoreRegions {
     }
 
     /**
-     * Books what a region brings besides its place.
+     * Adds a region's size and load to the totals, or subtracts them.
      *
-     * @param sign 1 to add, -1 to take away
+     * @param sign 1 to add, -1 to subtract
      */
     void count(Region region, Peer peer, int sign) {
         RegionFlow flow = region.flow();
@@ -92,23 +94,23 @@ public final class StoreRegions {
         return places[part.ordinal()].size();
     }
 
-    /** Regions with a peer here, whatever it is. */
+    /** Returns the number of regions with a peer in any role on this store. */
     public int count() {
         return count(Part.LEADER) + count(Part.FOLLOWER) + count(Part.LEARNER);
     }
 
-    /** How many regions of the part hold any key of {@code span}. */
+    /** Returns the number of regions in the category that overlap {@code span}. */
     public int count(Part part, KeySpan span) {
         KeyTree tree = places[part.ordinal()];
         return Math.max(0, Regions.end(tree, span) - regions.first(tree, span));
     }
 
-    /** Sum of the approximate sizes. */
+    /** Returns the total approximate size of the regions in the category. */
     public long sizeMib(Part part) {
         return sizesMib[part.ordinal()];
     }
 
-    /** Sum of the approximate sizes of all that have a peer here. */
+    /** Returns the total approximate size of all regions on this store. */
     public long sizeMib() {
         return sizeMib(Part.LEADER) + sizeMib(Part.FOLLOWER) + sizeMib(Part.LEARNER);
     }
@@ -117,12 +119,12 @@ public final class StoreRegions {
         reported = 0;
     }
 
-    /** How many of {@link #count()} were reported since this leadership began. */
+    /** Returns how many of this store's regions have sent a heartbeat in this term. */
     public int reported() {
         return reported;
     }
 
-    /** What the leaders of all regions here say is written to them. */
+    /** Returns the total write rate of this store's regions, as reported by their leaders. */
     public long writtenBytesPerSecond() {
         return writtenBytesPerSecond;
     }
@@ -132,10 +134,10 @@ public final class StoreRegions {
     }
 
     /**
-     * One region of the part by chance, all of it inside one of {@code spans}; null when there is
-     * none. Each has the same chance, unless spans overlap.
+     * Returns a random region of the category that lies entirely within one of {@code spans}, or
+     * null if there is none. The choice is uniform unless the spans overlap.
      */
-    public Region random(Part part, List<KeySpan> spans, RandomGenerator chance) {
+    public Region random(Part part, List<KeySpan> spans, RandomGenerator random) {
         KeyTree tree = places[part.ordinal()];
         if (tree.size() == 0) {
             return null;
@@ -151,7 +153,7 @@ public final class StoreRegions {
         if (all == 0) {
             return null;
         }
-        int chosen = chance.nextInt(all);
+        int chosen = random.nextInt(all);
         int span = 0;
         while (chosen >= Math.max(0, until[span] - from[span])) {
             chosen -= Math.max(0, until[span] - from[span]);
@@ -160,7 +162,7 @@ public final class StoreRegions {
         return regions.get(tree, from[span] + chosen);
     }
 
-    /** Only the last region that starts in a span can reach beyond its end. */
+    /** Only the last region that starts in a span can extend beyond the span's end. */
     private int endInside(KeyTree tree, KeySpan span) {
         int end = Regions.end(tree, span);
         return end > 0

@@ -3,18 +3,18 @@ package org.pdtoolkit.schedule.region;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The TiDB table that a key belongs to. In plain form such a key is {@code t<table>_i<index>…} or
+ * The TiDB table that a key belongs to. A decoded key has the form {@code t<table>_i<index>…} or
  * {@code t<table>_r<row>}; see {@link EncodedKey}.
  *
- * @param keyspace what stands before the table: {@code x} and three bytes, or nothing
- * @param index the key's first bytes up to and with the index id; null outside an index
+ * @param keyspace the keyspace prefix: {@code x} and three bytes, or empty
+ * @param index the key's prefix up to and including the index id; null if it is not an index key
  */
 public record TableKey(Bytes keyspace, long table, Bytes index) {
     private static final int KEYSPACE = 4;
     private static final int TABLE = 1 + Long.BYTES;
     private static final int INDEX = TABLE + 2 + Long.BYTES;
 
-    /** Null when the key does not belong to a table. */
+    /** Parses an encoded key. Returns null if the key does not belong to a table. */
     public static TableKey of(Bytes key) {
         Bytes raw;
         try {
@@ -39,13 +39,13 @@ public record TableKey(Bytes keyspace, long table, Bytes index) {
                 index ? Bytes.copyOf(bytes, 0, from + INDEX) : null);
     }
 
-    /** All keys of the table. */
+    /** Returns the key range of the table. */
     public KeySpan tableSpan() {
         Bytes id = Bytes.ofLong(table ^ Long.MIN_VALUE);
         return span(keyspace.concat(Bytes.utf8("t")).concat(id));
     }
 
-    /** All keys of the index; null outside one. */
+    /** Returns the key range of the index, or null if this is not an index key. */
     public KeySpan indexSpan() {
         return index == null ? null : span(index);
     }

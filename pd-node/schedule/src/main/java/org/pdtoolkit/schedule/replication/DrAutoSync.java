@@ -6,24 +6,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Moves a cluster of two places from one state to the next.
+ * The state machine of dr-auto-sync, for a cluster with a primary zone and a DR zone.
  *
  * <pre>
- *   SYNC  --- the other place fails -----------&gt;  ASYNC_WAIT  --- its stores know --&gt;  ASYNC
- *   SYNC  &lt;-- it is back --------------------  ASYNC_WAIT
- *   SYNC  &lt;-- all regions are in both again --  SYNC_RECOVER  &lt;-- it is back --------  ASYNC
- *                                              SYNC_RECOVER  --- it fails again ---&gt;  ASYNC
+ *   SYNC          to ASYNC_WAIT    when the DR zone fails
+ *   ASYNC_WAIT    to SYNC          when the DR zone is back
+ *   ASYNC_WAIT    to ASYNC         when the primary stores have acknowledged the state
+ *   ASYNC         to SYNC_RECOVER  when the DR zone is back
+ *   SYNC_RECOVER  to SYNC          when all regions are replicated to both zones
+ *   SYNC_RECOVER  to ASYNC         when the DR zone fails again
  * </pre>
  *
- * <p>Nothing moves while there is no majority: the primary place could not go on alone. When its
- * stores change, the state is entered anew, since the new ones have to know of it too.
+ * <p>Without a majority the state does not change, because the primary zone could not continue
+ * alone. When the available primary stores change, the state is entered again, so that the new
+ * stores also acknowledge it.
  *
  * <p>Source: {@code tickUpdateState} in PD's {@code pkg/replication/replication_mode.go}.
  */
 public final class DrAutoSync {
     private DrAutoSync() {}
 
-    /** A state to enter, perhaps the present one once more. */
+    /** A transition to a state, which may be the current state. */
     public record Move(DrState to, List<Long> availableStores) {
         public Move {
             availableStores = List.copyOf(availableStores);
@@ -31,12 +34,12 @@ public final class DrAutoSync {
     }
 
     /**
-     * What is to be done now; empty for nothing.
+     * Returns the next transition, or empty if none is due.
      *
-     * @param knows whether a store has reported the present status
-     * @param recovered whether all regions have reported that they are in both places; asked only
-     *     while that matters
-     * @param unixMillis now
+     * @param knows returns whether a store has acknowledged the current status
+     * @param recovered returns whether all regions are replicated to both zones; called only in
+     *     {@code SYNC_RECOVER}
+     * @param unixMillis the current time
      */
     public static Optional<Move> next(
             DrStatus now,

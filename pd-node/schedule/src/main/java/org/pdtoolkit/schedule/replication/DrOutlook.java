@@ -8,20 +8,23 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * What the two places can do, as far as stores and rules tell.
+ * The availability of the two zones, derived from store states and placement rules.
  *
- * @param bothVote whether every region surely has a live voter in each place
- * @param majority whether every region surely has a majority of its voters
- * @param primaryUp stores of the primary place that are up, by id
+ * @param bothVote whether every region is guaranteed a live voter in each zone
+ * @param majority whether every region is guaranteed a live majority of its voters
+ * @param primaryUp the ids of the primary zone's stores that are up, sorted
  */
 public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp) {
     public DrOutlook {
         primaryUp = List.copyOf(primaryUp);
     }
 
-    /** Stores of one place. */
+    /** The stores of one zone. */
     private record Place(List<Store> up, List<Store> down) {
-        /** How many voters of the rule are surely up here, however they are spread. */
+        /**
+         * Returns the number of the rule's voters that are up in this zone in the worst-case
+         * placement.
+         */
         int votersUp(Rule rule) {
             int mayHold = (int) up.stream().filter(rule::allows).count();
             int lost = (int) down.stream().filter(rule::allows).count();
@@ -30,8 +33,8 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
     }
 
     /**
-     * Returns whether every store of the two zones is known to be up or down. Early in a term a
-     * store without a heartbeat is neither, and either guess could change the state wrongly.
+     * Returns whether every store of the two zones is known to be up or down. Early in a term, a
+     * store without a heartbeat is neither, and assuming either could cause a wrong transition.
      */
     public static boolean known(Collection<Store> stores, DrPlaces places, long now) {
         return Stream.of(places.primary(), places.dr())
@@ -40,9 +43,9 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
     }
 
     /**
-     * Looks at the rules that hold for all keys.
+     * Computes the availability, considering only the rules that cover all keys.
      *
-     * @param now monotonic milliseconds, as those of the stores' heartbeats
+     * @param now monotonic milliseconds, on the same clock as the store heartbeats
      */
     public static DrOutlook of(
             Collection<Store> stores, Collection<Rule> rules, DrPlaces places, long now) {

@@ -1,13 +1,13 @@
 package org.pdtoolkit.schedule.replication;
 
 /**
- * Which stores are where, and how patient one is with them.
+ * The zones and timeouts of dr-auto-sync.
  *
- * @param label whose value says where a store is
- * @param primary value of the place that goes on alone
- * @param dr value of the other one
- * @param waitStoreMillis how long a store may be silent before it counts as down
- * @param waitRecoverMillis how long the primary goes on alone at least
+ * @param label the store label that identifies a store's zone
+ * @param primary the label value of the primary zone, which can continue alone
+ * @param dr the label value of the DR zone
+ * @param waitStoreMillis the time without a heartbeat after which a store counts as down
+ * @param waitRecoverMillis the minimum time in the {@code ASYNC} state before recovery starts
  */
 public record DrPlaces(
         String label, String primary, String dr, long waitStoreMillis, long waitRecoverMillis) {}

@@ -9,10 +9,10 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * How far the regions are on their way back into both places. What is behind the first region that
- * is not there yet is estimated from those that follow it.
+ * Tracks how many regions are replicated to both zones again. Regions are counted exactly up to the
+ * first unsynced one; the rest is estimated from a sample of the regions that follow it.
  *
- * <p>Thread: one at a time.
+ * <p>Thread: not thread-safe.
  */
 public final class DrRecovery {
     private static final int BATCH = 1_024;
@@ -21,7 +21,7 @@ public final class DrRecovery {
     private final long statusId;
     private final Set<Long> there = new HashSet<>();
 
-    /** All regions in front of this key are there. */
+    /** All regions before this key are synced. */
     private Bytes front = Bytes.EMPTY;
 
     private int counted;
@@ -29,7 +29,9 @@ public final class DrRecovery {
     private double progress;
 
     /**
-     * @param statusId of the {@link DrStatus} in which regions recover
+     * Starts tracking a recovery.
+     *
+     * @param statusId the id of the {@link DrStatus} in which the regions recover
      */
     public DrRecovery(long statusId) {
         this.statusId = statusId;
@@ -39,7 +41,7 @@ public final class DrRecovery {
         return statusId;
     }
 
-    /** Takes in a region's report. */
+    /** Records the replication status from a region heartbeat. */
     public void reported(long regionId, long reportedStatusId, boolean inBothPlaces) {
         if (inBothPlaces && reportedStatusId == statusId) {
             there.add(regionId);
@@ -48,22 +50,22 @@ public final class DrRecovery {
         }
     }
 
-    /** How many regions there are; 0 before the first {@link #look}. */
+    /** Returns the total number of regions, or 0 before the first {@link #look}. */
     public int total() {
         return total;
     }
 
-    /** How many of them are surely there. */
+    /** Returns the number of regions that are known to be synced. */
     public int synced() {
         return counted;
     }
 
-    /** From 0 to 1. */
+    /** Returns the estimated progress, from 0 to 1. */
     public double progress() {
         return progress;
     }
 
-    /** Counts on; true when all regions are there. */
+    /** Continues the scan and updates the progress. Returns true when all regions are synced. */
     public boolean look(RegionReads regions) {
         total = regions.size();
         while (counted == 0 || !front.isEmpty()) {
@@ -83,7 +85,7 @@ public final class DrRecovery {
         return true;
     }
 
-    /** A region behind a hole does not count: what is in the hole is unknown. */
+    /** A region after a hole does not count as synced, because the hole's state is unknown. */
     private boolean isThere(Region region, Bytes from) {
         return region.startKey().compareTo(from) <= 0 && there.contains(region.id());
     }

@@ -4,18 +4,20 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How a cluster in two places commits. */
+/** The state of dr-auto-sync, which determines where writes must be committed. */
 public enum DrState {
-    /** In both places. */
+    /** Writes commit in both zones. */
     SYNC,
-    /** In the primary place as soon as its stores know of it. */
+    /**
+     * The cluster switches to {@link #ASYNC} once the primary stores have acknowledged this state.
+     */
     ASYNC_WAIT,
-    /** In the primary place. */
+    /** Writes commit in the primary zone only. */
     ASYNC,
-    /** In the primary place still, while the other one catches up. */
+    /** Writes still commit in the primary zone only, while the DR zone catches up. */
     SYNC_RECOVER;
 
-    /** As PD writes it. */
+    /** Returns the name used in PD's API. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

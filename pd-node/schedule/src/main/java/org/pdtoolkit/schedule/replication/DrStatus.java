@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A state and since when.
+ * A dr-auto-sync state and the time it was entered.
  *
- * @param id names this entry into the state; stores and regions report it back
- * @param sinceMillis unix time
- * @param availableStores those that have to know of it, by id; none when both places count
+ * @param id identifies this transition; stores and regions echo it in their heartbeats
+ * @param sinceMillis Unix time
+ * @param availableStores the ids of the stores that must acknowledge the state; empty when both
+ *     zones are available
  */
 public record DrStatus(DrState state, long id, long sinceMillis, List<Long> availableStores) {
     public DrStatus {

@@ -1,6 +1,7 @@
 /**
- * A cluster in two places, of which one may fail: when data is safe only if both have it, when one
- * has to do, and when both are equal again. PD calls it {@code dr-auto-sync}.
+ * The {@code dr-auto-sync} replication mode, for a cluster in two zones of which one may fail.
+ * Decides when to replicate synchronously, when to fall back to the primary zone, and when recovery
+ * is complete.
  *
  * <p>Start with {@link org.pdtoolkit.schedule.replication.DrAutoSync}.
  */

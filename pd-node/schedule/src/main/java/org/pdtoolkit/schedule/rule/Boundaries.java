@@ -14,15 +14,17 @@ import org.pdtoolkit.schedule.rule.SummaryTree.Node;
  * The start and end keys of a multiset of key ranges. They divide the key space into segments; the
  * first segment begins at the lowest start key.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 final class Boundaries {
-    /** How many ranges start and end at a key. */
+    /** The number of ranges that start and end at a key. */
     private record Boundary(Bytes key, int starts, int ends) {}
 
     /**
-     * @param change of the number of open ranges over a run of boundaries
-     * @param peak the highest value that the change reaches on the way
+     * A summary of consecutive boundaries.
+     *
+     * @param change the net change in the number of open ranges
+     * @param peak the maximum of the running change
      */
     private record Depth(int change, int peak) {}
 
@@ -46,7 +48,9 @@ final class Boundaries {
     }
 
     /**
-     * @param removed ranges that were added before
+     * Returns a copy with ranges removed and added.
+     *
+     * @param removed ranges that must have been added earlier
      */
     Boundaries with(Collection<KeySpan> removed, Collection<KeySpan> added) {
         Map<Bytes, Boundary> changed = new TreeMap<>();

@@ -11,33 +11,38 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * Looks for the best way to spread a region's peers over its rules.
+ * Searches for the best assignment of a region's peers to its placement rules.
  *
- * <p>An earlier rule gets the best peers it can have, whatever that leaves for later ones; among
- * equally good choices the one that helps a later rule wins, then the one found first. Peers are
- * tried in a fixed order, healthy ones first, so that the answer does not change from one heartbeat
- * to the next. The answers are those of PD's {@code placement.fitRegion}, which tries all subsets.
- * Here a rule with more than {@link #COMBINATIONS_MAX} ways to serve it gets its peers picked one
- * by one: a region with dozens of surplus peers costs little too.
+ * <p>An earlier rule gets the best available peers, regardless of later rules. Ties go to the
+ * choice that is better for a later rule, then to the first one found. Peers are tried in a fixed
+ * order, healthy ones first, so that the result is stable across heartbeats. The results match PD's
+ * {@code placement.fitRegion}, which tries all subsets. Unlike PD, this class picks peers greedily
+ * for a rule with more than {@link #COMBINATIONS_MAX} combinations, so a region with dozens of
+ * extra peers is still cheap.
  */
 final class FitSearch {
-    /** Enough for all ways to pick from 12 peers. */
+    /** Large enough for every subset size of 12 peers. */
     private static final int COMBINATIONS_MAX = 1_000;
 
-    /** Over all rules; the best so far is taken then. */
+    /** The limit on attempts across all rules. When it is reached, the best fit so far is used. */
     private static final int TRIES_MAX = 50_000;
 
-    /** Also ends the search: one try can visit many rules, pairs of peers and location labels. */
+    /**
+     * A second limit on the search, because one attempt can visit many rules, peer pairs and
+     * location labels.
+     */
     private static final long STEPS_MAX = 1_000_000;
 
-    /** A set of peers is one {@code long}. What is beyond counts as an orphan. */
+    /**
+     * A set of peers is a bit mask in one {@code long}. Peers beyond this limit count as orphans.
+     */
     private static final int PEERS_MAX = 62;
 
     private final StoreTable table;
     private final List<Rule> rules;
     private final List<Peer> peers;
 
-    /** The stores of the peers that take part; null for an unknown one. */
+    /** The store of each peer in the search; null if the store is unknown. */
     private final Store[] stores;
 
     private final LongToIntFunction witnesses;
@@ -49,7 +54,9 @@ final class FitSearch {
     /** For each rule, the peers that would have to change their role. */
     private final long[] otherRole;
 
-    /** For each rule, the isolation of any two peers; null or NaN until it is needed. */
+    /**
+     * For each rule, the cached isolation score of each pair of peers; null or NaN until computed.
+     */
     private final double[][] apart;
 
     private final Choice[] best;
@@ -58,7 +65,7 @@ final class FitSearch {
     private long steps;
     private boolean done;
 
-    /** Peers for one rule, and what speaks for them. */
+    /** A candidate set of peers for one rule, with its scores. */
     private record Choice(long picked, int otherRole, double isolation, int witnesses) {
         int compareTo(Choice other) {
             int order = Integer.compare(Long.bitCount(picked), Long.bitCount(other.picked));
@@ -69,7 +76,9 @@ final class FitSearch {
     }
 
     /**
-     * @param witnesses number on a store; null while the cluster has none
+     * Prepares a search.
+     *
+     * @param witnesses returns the number of witnesses on a store; null if witnesses are disabled
      */
     FitSearch(StoreTable table, List<Rule> rules, Region region, LongToIntFunction witnesses) {
         this.table = table;
@@ -168,10 +177,10 @@ final class FitSearch {
                 rules.get(index), served, others, choice.isolation, choice.witnesses, places);
     }
 
-    /** Serves this rule and all after it; returns whether that made the best better. */
+    /** Assigns peers to this rule and all later rules. Returns whether the best fit improved. */
     private boolean serve(int index) {
         if (index == rules.size()) {
-            // Nothing can beat a complete answer where places do not count.
+            // Without location labels, a complete fit cannot be improved.
             done = done || (!located && complete());
             return false;
         }
@@ -237,7 +246,7 @@ final class FitSearch {
         return new Choice(picked, Long.bitCount(picked & otherRole[index]), isolation, onStores);
     }
 
-    /** Isolation of one peer towards a set of others. */
+    /** Returns the isolation score of one peer relative to a set of other peers. */
     private double isolation(int index, int peer, long others) {
         double score = 0;
         for (long rest = others; rest != 0; rest &= rest - 1) {
@@ -255,7 +264,7 @@ final class FitSearch {
         steps++;
         int pair = Math.min(peer, other) * stores.length + Math.max(peer, other);
         if (Double.isNaN(apart[index][pair])) {
-            // Only peers on known stores are allowed by a rule.
+            // Rules allow only peers on known stores, so neither store is null.
             List<String> labels = rules.get(index).locationLabels();
             apart[index][pair] = Isolation.between(stores[peer], stores[other], labels);
             steps += labels.size();
@@ -263,7 +272,10 @@ final class FitSearch {
         return apart[index][pair];
     }
 
-    /** Peers with the right role first, each as far as can be from those picked before it. */
+    /**
+     * Picks peers greedily: those with the right role first, each as isolated as possible from the
+     * earlier picks.
+     */
     private long oneByOne(int index, long candidates, int count) {
         long picked = 0;
         while (Long.bitCount(picked) < count) {
@@ -293,7 +305,7 @@ final class FitSearch {
         return ways > COMBINATIONS_MAX;
     }
 
-    /** The next higher number with as many ones; 0 after 0. */
+    /** Returns the next higher number with the same number of set bits, or 0 for 0. */
     private static long nextOfSameSize(long subset) {
         if (subset == 0) {
             return 0;
@@ -303,7 +315,7 @@ final class FitSearch {
         return ripple | ((subset ^ ripple) / lowest >>> 2);
     }
 
-    /** Puts the bits of {@code subset} where {@code places} has ones, lowest first. */
+    /** Deposits the bits of {@code subset} at the set bits of {@code places}, lowest first. */
     private static long spread(long subset, long places) {
         long spread = 0;
         long rest = places;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times in the forms of Go's {@code time} package, with its error texts. */
+/**
+ * Parses and formats times and durations like Go's {@code time} package, with the same error
+ * messages.
+ */
 public final class GoTime {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SECOND = 1_000 * NANOS_PER_MILLI;
@@ -38,12 +41,12 @@ public final class GoTime {
                     "ns",
                     1L);
 
-    /** Parsing a number takes time quadratic in its digits. */
+    /** Bounds the input, because parsing a number takes time quadratic in its length. */
     private static final int DURATION_CHARS_MAX = 1_024;
 
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^.\\d]*)");
 
-    /** {@code Mon Jan 2 15:04:05 UTC 2006}; the zone is read over. */
+    /** The format {@code Mon Jan 2 15:04:05 UTC 2006}. Parsing ignores the time zone. */
     private static final DateTimeFormatter UNIX_DATE =
             new DateTimeFormatterBuilder()
                     .parseCaseInsensitive()
@@ -55,14 +58,16 @@ public final class GoTime {
     private GoTime() {}
 
     /**
-     * @param text {@code 1h30m} and the like
-     * @throws IllegalArgumentException with Go's text, if it is none
+     * Parses a Go duration into milliseconds.
+     *
+     * @param text for example {@code 1h30m}
+     * @throws IllegalArgumentException with Go's error message if the duration is invalid
      */
     public static long durationMillis(String text) {
         return durationNanos(text) / NANOS_PER_MILLI;
     }
 
-    /** As {@link #durationMillis}, to the nanosecond. */
+    /** Like {@link #durationMillis}, but returns nanoseconds. */
     public static long durationNanos(String text) {
         if (text.length() > DURATION_CHARS_MAX) {
             throw new IllegalArgumentException(
@@ -101,12 +106,12 @@ public final class GoTime {
         return negative ? -sum.longValue() : sum.longValue();
     }
 
-    /** {@code 5m0s}, {@code 1.5s} or {@code 20ms}: as Go writes a duration. */
+    /** Formats a duration as Go does, for example {@code 5m0s}, {@code 1.5s} or {@code 20ms}. */
     public static String duration(long millis) {
         return ofNanos(millis * NANOS_PER_MILLI);
     }
 
-    /** As {@link #duration}: {@code 1.5µs}. */
+    /** Like {@link #duration}, but takes nanoseconds and can return, for example, {@code 1.5µs}. */
     public static String ofNanos(long nanos) {
         if (nanos == 0) {
             return "0s";
@@ -131,7 +136,7 @@ public final class GoTime {
         return value.signum() == 0 ? "0" : value.toPlainString();
     }
 
-    /** {@code 2023-11-14T22:13:20Z}, as Go writes a time in JSON. */
+    /** Formats a time as Go does in JSON, for example {@code 2023-11-14T22:13:20Z}. */
     public static String json(long unixMillis) {
         long seconds = Math.floorDiv(unixMillis, 1_000L);
         int nanos = (int) Math.floorMod(unixMillis, 1_000L) * 1_000_000;
@@ -141,9 +146,9 @@ public final class GoTime {
     }
 
     /**
-     * The other way round, in unix milliseconds.
+     * Parses the format of {@link #json} into Unix milliseconds.
      *
-     * @throws DateTimeException if it is no such text
+     * @throws DateTimeException if the string is not a valid time
      */
     public static long ofJson(String text) {
         OffsetDateTime time = OffsetDateTime.parse(text);

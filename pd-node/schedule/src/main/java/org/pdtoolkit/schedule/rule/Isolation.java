@@ -4,11 +4,11 @@ import java.util.List;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * How far apart stores are, by the labels that say where they stand.
+ * Computes how well stores are isolated from each other, based on their location labels.
  *
- * <p>Two stores score 1 when only the last label differs, and a hundred times more for each label
- * before it, so that no number of differing hosts makes up for a shared zone. A store without the
- * label counts as being in the same place as any other.
+ * <p>Two stores score 1 if only the last label differs, and 100 times more for each higher level,
+ * so that no number of distinct hosts outweighs a shared zone. A store without a label counts as
+ * being in the same location as every other store at that level.
  */
 public final class Isolation {
     private static final double STEP = 100;
@@ -18,7 +18,7 @@ public final class Isolation {
 
     private Isolation() {}
 
-    /** Position of the first label in which two stores differ; -1 when they share the place. */
+    /** Returns the index of the first label in which two stores differ, or -1 if none differs. */
     public static int firstDifference(Store one, Store other, List<String> locationLabels) {
         for (int i = 0; i < locationLabels.size(); i++) {
             String here = one.info().label(locationLabels.get(i));
@@ -30,7 +30,7 @@ public final class Isolation {
         return -1;
     }
 
-    /** Score of two stores. */
+    /** Returns the isolation score of two stores. */
     public static double between(Store one, Store other, List<String> locationLabels) {
         int difference = firstDifference(one, other, locationLabels);
         double score = difference < 0 ? 0 : 1;
@@ -40,7 +40,7 @@ public final class Isolation {
         return score;
     }
 
-    /** Score of a store towards others; itself among them does not count. */
+    /** Returns the sum of the scores between a store and each other store in the list. */
     public static double towards(Store store, List<Store> others, List<String> locationLabels) {
         double score = 0;
         for (Store other : others) {
@@ -51,7 +51,7 @@ public final class Isolation {
         return score;
     }
 
-    /** Score of all pairs. */
+    /** Returns the sum of the scores of all pairs of stores. */
     public static double among(List<Store> stores, List<String> locationLabels) {
         double score = 0;
         for (int i = 0; i < stores.size(); i++) {
@@ -63,10 +63,10 @@ public final class Isolation {
     }
 
     /**
-     * Whether {@code store} stands where one of {@code others} does already, seen at {@code level}.
-     * Unlike in the score, places are equal here only when all labels down to the level are.
+     * Returns whether {@code store} shares a location with one of {@code others} at {@code level}.
+     * Unlike the score, this requires all labels down to that level to be exactly equal.
      *
-     * @param level one of the labels; any other text counts as the first of them
+     * @param level one of the location labels; any other value selects the first label
      */
     public static boolean shared(
             Store store, List<Store> others, List<String> locationLabels, String level) {

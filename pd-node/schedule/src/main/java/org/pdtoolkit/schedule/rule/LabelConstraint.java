@@ -6,16 +6,16 @@ import java.util.Optional;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * What a label of a store must be like for a rule to put a peer there.
+ * A condition on a store label that must hold for a rule to place a peer on the store.
  *
- * @param values of {@link Op#IN} and {@link Op#NOT_IN}; the others need none
+ * @param values the operands of {@link Op#IN} and {@link Op#NOT_IN}; unused by other operators
  */
 public record LabelConstraint(String key, Op op, List<String> values) {
 
     /** How the label is compared, with PD's names. */
     public enum Op {
         IN("in"),
-        /** Holds for a store without the label too. */
+        /** Also matches a store without the label. */
         NOT_IN("notIn"),
         EXISTS("exists"),
         NOT_EXISTS("notExists");
@@ -54,9 +54,9 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     }
 
     /**
-     * Whether a store may serve where all of {@code constraints} must hold. A store with an
-     * exclusive label takes part only where a constraint names that label: so TiFlash gets nothing
-     * that was not meant for it.
+     * Returns whether a store matches all {@code constraints}. A store with an exclusive label
+     * matches only if a constraint names that label, so TiFlash gets only the replicas intended for
+     * it.
      */
     public static boolean allMatch(StoreInfo store, List<LabelConstraint> constraints) {
         for (String label : store.labels().keySet()) {

@@ -5,29 +5,32 @@ import java.util.List;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * A region label rule as a client wrote it: anything may be wrong with it. {@link #check} makes a
- * {@link LabelRule} of it.
+ * An unvalidated region label rule from a client. {@link #check} converts it to a {@link
+ * LabelRule}.
  *
- * @param type only {@code key-range} exists
- * @param spans start and end keys, hexadecimal
- * @param misfit what the client sent in their place, in PD's words; empty if it sent keys
+ * @param type must be {@code key-range}
+ * @param spans the start and end keys, in hexadecimal
+ * @param misfit PD's error message if the client sent something other than key ranges; otherwise
+ *     empty
  */
 public record LabelInput(
         String id, long index, List<Label> labels, String type, List<Span> spans, String misfit) {
 
     /**
-     * @param ttl a duration in Go's form; empty: for good
-     * @param startAt in the form of {@code date}; empty: now
+     * An unvalidated label.
+     *
+     * @param ttl a Go duration; empty if the label never expires
+     * @param startAt a time in the format of {@code date}; empty for the current time
      */
     public record Label(String key, String value, String ttl, String startAt) {}
 
     public record Span(String startKey, String endKey) {}
 
     /**
-     * The rule, if there is nothing wrong with it; labels that have run out are gone from it.
+     * Validates the input and returns the rule, without labels that have already expired.
      *
-     * @param unixMillis now
-     * @throws RuleRefused if anything is wrong
+     * @param unixMillis the current time
+     * @throws RuleRefused if the input is invalid
      */
     public LabelRule check(long unixMillis) {
         RuleRefused.Kind kind = RuleRefused.Kind.LABEL_CONTENT;
@@ -41,8 +44,8 @@ public record LabelInput(
     }
 
     /**
-     * Returns the rule of a stored record: as {@link #check}, but without limits, and with the
-     * labels that have expired.
+     * Parses a stored record. Unlike {@link #check}, this applies no limits and keeps expired
+     * labels.
      *
      * @throws RuleRefused if the record is invalid
      */

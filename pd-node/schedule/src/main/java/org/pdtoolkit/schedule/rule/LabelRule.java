@@ -6,16 +6,18 @@ import java.util.Optional;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * Puts labels on all regions in some key ranges.
+ * A rule that assigns labels to all regions in some key ranges.
  *
- * @param index where rules disagree on a label, the highest wins
+ * @param index the priority; the highest index wins if rules set the same label
  */
 public record LabelRule(String id, long index, List<Label> labels, List<KeySpan> spans) {
 
     /**
-     * @param ttl how long it holds, as it was written; empty: for good
-     * @param startAt when that time began, as it is written; empty without {@code ttl}
-     * @param expiresMillis unix time, or {@link #NEVER}
+     * A region label.
+     *
+     * @param ttl the time to live as the client wrote it; empty if the label never expires
+     * @param startAt the start of the TTL, as a formatted time; empty without {@code ttl}
+     * @param expiresMillis Unix time, or {@link #NEVER}
      */
     public record Label(String key, String value, String ttl, String startAt, long expiresMillis) {
         public static final long NEVER = Long.MAX_VALUE;

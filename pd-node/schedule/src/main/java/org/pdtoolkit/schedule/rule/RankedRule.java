@@ -3,10 +3,11 @@ package org.pdtoolkit.schedule.rule;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * A placement rule with its group. The natural order is the one in which rules apply: by group
+ * A placement rule with its group. The natural order is the order in which rules apply: by group
  * index, group id, rule index and rule id.
  *
- * @param serial unique among the versions of one {@link RuleSet}; changes with rule and group
+ * @param serial unique across the versions of one {@link RuleSet}; changes when the rule or its
+ *     group changes
  */
 record RankedRule(Rule rule, RuleGroup group, long serial) implements Comparable<RankedRule> {
     /** Returns a search key that sorts before every rule of the same group. */

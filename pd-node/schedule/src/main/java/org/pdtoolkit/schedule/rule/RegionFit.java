@@ -8,21 +8,21 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * Which peer of a region serves which rule.
+ * The assignment of a region's peers to its placement rules.
  *
- * @param rules one entry for each rule, in their order; empty when none applies to the region
- * @param orphans peers that no rule asks for: healthy ones first, then by id
- * @param knownStores how many of the region's stores PD knows
+ * @param rules one entry per rule, in rule order; empty if no rule applies to the region
+ * @param orphans the peers that no rule needs, healthy ones first, then by id
+ * @param knownStores the number of the region's stores that PD knows
  */
 public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores) {
 
     /**
-     * The peers that serve one rule.
+     * The peers assigned to one rule.
      *
-     * @param otherRole those of {@code peers} that have to change their role first
-     * @param isolation how far apart they are; see {@link Isolation}
-     * @param witnesses on their stores, if the rule asks for witnesses
-     * @param stores of the peers, in the same order
+     * @param otherRole the subset of {@code peers} whose role differs from the rule's role
+     * @param isolation the isolation score of the peers; see {@link Isolation}
+     * @param witnesses the number of witnesses on the peers' stores, if this is a witness rule
+     * @param stores the stores of the peers, in the same order
      */
     public record RuleFit(
             Rule rule,
@@ -51,22 +51,22 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
         orphans = List.copyOf(orphans);
     }
 
-    /** The best fit while the cluster has no witnesses. */
+    /** Returns the best fit when witnesses are disabled. */
     public static RegionFit of(StoreTable stores, List<Rule> rules, Region region) {
         return new FitSearch(stores, rules, region, null).best();
     }
 
     /**
-     * The best fit where rules may ask for witnesses.
+     * Returns the best fit when witnesses are enabled.
      *
-     * @param witnesses how many of them a store holds
+     * @param witnesses returns the number of witnesses on a store
      */
     public static RegionFit withWitnesses(
             StoreTable stores, List<Rule> rules, Region region, LongToIntFunction witnesses) {
         return new FitSearch(stores, rules, region, witnesses).best();
     }
 
-    /** Whether every rule has what it asks for and nothing is left over. */
+    /** Returns whether every rule is satisfied and there are no orphan peers. */
     public boolean satisfied() {
         if (rules.isEmpty() || !orphans.isEmpty()) {
             return false;
@@ -79,7 +79,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
         return true;
     }
 
-    /** How many more peers there are than all rules ask for; below 0 when some are missing. */
+    /** Returns the number of peers beyond what the rules require; negative if peers are missing. */
     public int surplus() {
         long wanted = 0;
         for (RuleFit fit : rules) {
@@ -88,7 +88,10 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
         return (int) Math.max(Integer.MIN_VALUE, knownStores - wanted);
     }
 
-    /** What the peer on a store serves; null for an orphan and where there is no peer. */
+    /**
+     * Returns the fit of the rule that the store's peer is assigned to, or null for an orphan or a
+     * store without a peer.
+     */
     public RuleFit on(long storeId) {
         for (RuleFit fit : rules) {
             if (fit.servedOn(storeId)) {
@@ -99,8 +102,8 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
     }
 
     /**
-     * Whether {@code to} may take over what the peer on {@code fromStore} does: as a new place for
-     * it, or by changing parts with the peer that is there. Replicas never come closer together.
+     * Returns whether {@code to} can replace the peer on {@code fromStore}, by receiving the peer
+     * or by swapping roles with its own peer, without reducing isolation.
      */
     public boolean replace(long fromStore, Store to) {
         RuleFit source = on(fromStore);

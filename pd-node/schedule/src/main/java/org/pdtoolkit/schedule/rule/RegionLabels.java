@@ -14,12 +14,13 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * The labels of key ranges. Every rule cuts the key space at its ends, whatever its labels say: a
- * region that reaches across is split, and two regions on either side are never merged.
+ * The set of region label rules. The start and end keys of every rule are region boundaries,
+ * whatever its labels: a region that crosses a boundary is split, and regions are never merged
+ * across one.
  *
  * <p>A change of m ranges takes O(m log n) and shares the rest with the previous version.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 public final class RegionLabels {
     /** The label that puts a region into an affinity group. */
@@ -32,7 +33,9 @@ public final class RegionLabels {
 
     private static final Totals NOTHING = new Totals(0, 0, LabelRule.Label.NEVER);
 
-    /** The highest index first, so that the first rule with a label decides. */
+    /**
+     * An empty index, ordered by descending rule index so that the first rule with a label wins.
+     */
     private static final SpanIndex<Range> NO_RANGES =
             new SpanIndex<>(
                     Range::span,
@@ -55,8 +58,8 @@ public final class RegionLabels {
     private final SpanIndex<Range> ranges;
 
     /**
-     * For each label that scheduling reads of every region, the ranges that have it. A lookup there
-     * does not depend on how many rules overlap.
+     * A separate index for each label that scheduling reads for every region. The cost of a lookup
+     * in it does not depend on how many rules overlap.
      */
     private final Map<String, SpanIndex<Range>> byLabel;
 
@@ -83,9 +86,9 @@ public final class RegionLabels {
     }
 
     /**
-     * The same rules without some and with others; what is in both is set.
+     * Returns a copy with rules deleted and set. A rule that is in both collections is set.
      *
-     * @param deleted ids; unknown ones are fine
+     * @param deleted rule ids; unknown ids are ignored
      */
     public RegionLabels with(Collection<String> deleted, Collection<LabelRule> set) {
         List<LabelRule> removed = new ArrayList<>();
@@ -103,7 +106,7 @@ public final class RegionLabels {
                 indexes);
     }
 
-    /** Collects the rules that a change takes away and brings; a replaced one is in both. */
+    /** Collects the rules that a change removes and adds. A replaced rule appears in both lists. */
     private void compare(
             Collection<String> deleted,
             Collection<LabelRule> set,
@@ -129,7 +132,9 @@ public final class RegionLabels {
     }
 
     /**
-     * @param label only the rules that have it; null for all
+     * Returns the key ranges of the rules.
+     *
+     * @param label selects only the rules with this label; null for all rules
      */
     private static List<Range> ranges(List<LabelRule> rules, String label) {
         List<Range> ranges = new ArrayList<>();
@@ -160,7 +165,7 @@ public final class RegionLabels {
                 kind, "key ranges", rangeCount(), rangeCount, RuleLimits.LABEL_RANGES_MAX);
     }
 
-    /** When the next label runs out, unix time, or {@link LabelRule.Label#NEVER}. */
+    /** Returns the Unix time at which the next label expires, or {@link LabelRule.Label#NEVER}. */
     public long nextExpiryMillis() {
         return rules.summary(NOTHING).nextExpiryMillis;
     }
@@ -172,7 +177,7 @@ public final class RegionLabels {
                 rule -> rule.nextExpiryMillis() < unixMillis);
     }
 
-    /** What is left at that time; the same object when nothing has run out. */
+    /** Returns a copy without the labels that have expired, or this object if none has. */
     public RegionLabels at(long unixMillis) {
         List<LabelRule> expired = expired(unixMillis);
         return with(
@@ -198,12 +203,12 @@ public final class RegionLabels {
         return rules.summary(NOTHING).ranges;
     }
 
-    /** By id. */
+    /** Returns all rules, ordered by id. */
     public List<LabelRule> all() {
         return rules.all();
     }
 
-    /** Null when there is none. */
+    /** Returns the rule, or null if there is none. */
     public LabelRule get(String id) {
         return rules.find(rule -> id.compareTo(rule.id()));
     }
@@ -213,17 +218,20 @@ public final class RegionLabels {
         return byLabel.get(AFFINITY_GROUP).overlapping(spans);
     }
 
-    /** Where ranges start or end inside {@code span}. */
+    /** Returns the range boundaries inside {@code span}. */
     public List<Bytes> splitKeys(KeySpan span) {
         return boundaries.splitKeys(span);
     }
 
-    /** Whether {@link #splitKeys} has any. */
+    /** Returns whether a range boundary lies inside {@code span}. */
     public boolean splits(KeySpan span) {
         return boundaries.splits(span);
     }
 
-    /** All labels of a region by their keys; none when a range ends inside the region. */
+    /**
+     * Returns the region's labels by key. The result is empty if a range boundary lies inside the
+     * region.
+     */
     public Map<String, String> of(Region region) {
         TreeMap<String, String> labels = new TreeMap<>();
         if (!splits(region.span())) {
@@ -234,7 +242,7 @@ public final class RegionLabels {
         return labels;
     }
 
-    /** Value of one label; empty when the region does not have it. */
+    /** Returns the value of a label, or an empty string if the region does not have it. */
     public String value(Region region, String key) {
         SpanIndex<Range> index = byLabel.get(key);
         if (index == null) {
@@ -246,7 +254,8 @@ public final class RegionLabels {
     }
 
     /**
-     * Whether a label of the region says {@code deny}: {@code schedule} or {@code merge_option}.
+     * Returns whether the label ({@code schedule} or {@code merge_option}) has the value {@code
+     * deny}.
      */
     public boolean denied(Region region, String key) {
         return value(region, key).equalsIgnoreCase("deny");

@@ -9,17 +9,18 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Asks for a number of replicas of all regions in a key range: what they are and where.
+ * A placement rule: the number, role and location of replicas for all regions in a key range.
  *
- * @param groupId who made the rule; together with {@code id} it names the rule
- * @param index place in the group; equal ones follow their ids
- * @param override the group's rules before this one do not count where this one does
- * @param witness the replicas keep the log but no data
- * @param constraints which stores may hold them
- * @param locationLabels names of labels that say where a store is, the widest place first
- * @param isolationLevel one of them: no two replicas share such a place; empty if they may
- * @param version how often the rule was changed
- * @param createdSeconds unix time; 0 for the rule that a cluster starts with
+ * @param groupId the rule's group; identifies the rule together with {@code id}
+ * @param index the order within the group; ties are ordered by id
+ * @param override whether this rule disables the earlier rules of its group in its key range
+ * @param witness whether the replicas keep only the Raft log and no data
+ * @param constraints the conditions that a store must meet to hold a replica
+ * @param locationLabels the store labels that describe the topology, highest level first
+ * @param isolationLevel the location label at which no two replicas may share a location; empty for
+ *     none
+ * @param version the number of times the rule was changed
+ * @param createdSeconds Unix time; 0 for the default rule
  */
 public record Rule(
         String groupId,
@@ -36,7 +37,7 @@ public record Rule(
         long version,
         long createdSeconds) {
 
-    /** What the replicas are in their Raft group. */
+    /** The role of the replicas in their Raft group. */
     public enum Role {
         /** Leader or follower. */
         VOTER,
@@ -44,7 +45,7 @@ public record Rule(
         FOLLOWER,
         LEARNER;
 
-        /** As PD writes it. */
+        /** Returns the name used in PD's API. */
         public String text() {
             return switch (this) {
                 case VOTER -> "voter";
@@ -54,12 +55,12 @@ public record Rule(
             };
         }
 
-        /** What a peer is added as. */
+        /** Returns the Raft role of a peer that is added for this role. */
         public PeerRole peerRole() {
             return this == LEARNER ? PeerRole.LEARNER : PeerRole.VOTER;
         }
 
-        /** Whether such a peer may lead. */
+        /** Returns whether a peer with this role may be the leader. */
         public boolean mayLead() {
             return this == VOTER || this == LEADER;
         }
@@ -76,7 +77,7 @@ public record Rule(
         locationLabels = List.copyOf(locationLabels);
     }
 
-    /** A rule for all keys and any store. */
+    /** Creates a rule that covers all keys and has no constraints. */
     public static Rule of(String groupId, String id, Role role, int count) {
         return new Rule(
                 groupId,
@@ -145,7 +146,7 @@ public record Rule(
                 createdSeconds);
     }
 
-    /** The same rule for another number of replicas that are spread in another way. */
+    /** Returns a copy with a different replica count, location labels and isolation level. */
     public Rule spread(int newCount, List<String> newLocationLabels, String newIsolationLevel) {
         return new Rule(
                 groupId,
@@ -197,19 +198,25 @@ public record Rule(
                 newCreatedSeconds);
     }
 
-    /** Whether the rule allows a peer on that store; never for an unknown one, which is null. */
+    /**
+     * Returns whether the rule allows a peer on the store. Returns false for null (an unknown
+     * store).
+     */
     public boolean allows(Store store) {
         return store != null && LabelConstraint.allMatch(store.info(), constraints);
     }
 
-    /** Names the rule among all. */
+    /** Returns the key that uniquely identifies the rule. */
     public Key key() {
         return new Key(groupId, id);
     }
 
     /** Group and id of a rule. */
     public record Key(String groupId, String id) implements Comparable<Key> {
-        /** Whether this key is in the group of {@code prefix}, and its id starts with that id. */
+        /**
+         * Returns whether this key has the group of {@code prefix} and an id that starts with its
+         * id.
+         */
         boolean startsWith(Key prefix) {
             return groupId.equals(prefix.groupId) && id.startsWith(prefix.id);
         }

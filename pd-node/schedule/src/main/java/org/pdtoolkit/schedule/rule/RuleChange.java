@@ -10,16 +10,16 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Several changes of a {@link RuleSet} that are made at once or not at all.
+ * A batch of changes to a {@link RuleSet} that is applied atomically.
  *
- * <p>Thread: one.
+ * <p>Thread: not thread-safe.
  */
 public final class RuleChange {
     private final RuleSet old;
     private final NavigableSet<Rule.Key> unreadableRules;
     private final Set<String> unreadableGroups;
 
-    /** Null for a rule that is deleted. */
+    /** The changed rules. A null value marks a deletion. */
     private final Map<Rule.Key, Rule> rules = new TreeMap<>();
 
     private final Map<String, RuleGroup> groups = new TreeMap<>();
@@ -27,7 +27,9 @@ public final class RuleChange {
     /** The prefixes that were deleted, so that repeating one does not scan the old rules again. */
     private final Set<Rule.Key> deletedPrefixes = new TreeSet<>();
 
-    /** The keys of stored rules that were set, and that a later deletion by prefix removes. */
+    /**
+     * The keys of existing rules that this change has set. A later deletion by prefix removes them.
+     */
     private final NavigableSet<Rule.Key> replaced = new TreeSet<>();
 
     RuleChange(RuleSet old, Set<Rule.Key> unreadableRules, Set<String> unreadableGroups) {
@@ -36,7 +38,7 @@ public final class RuleChange {
         this.unreadableGroups = unreadableGroups;
     }
 
-    /** Adds a rule or takes the place of the one with the same key. */
+    /** Adds a rule, or replaces the rule with the same key. */
     public RuleChange set(Rule rule) {
         rules.put(rule.key(), rule);
         if (old.get(rule.groupId(), rule.id()) != null) {
@@ -45,13 +47,13 @@ public final class RuleChange {
         return this;
     }
 
-    /** Unknown rules are fine. */
+    /** Deletes a rule. An unknown rule is ignored. */
     public RuleChange delete(String groupId, String id) {
         rules.put(new Rule.Key(groupId, id), null);
         return this;
     }
 
-    /** Deletes the rules of a group that the set had before this change. */
+    /** Deletes the group's rules that have the id prefix and existed before this change. */
     public RuleChange deletePrefix(String groupId, String idPrefix) {
         Rule.Key prefix = new Rule.Key(groupId, idPrefix);
         if (deletedPrefixes.add(prefix)) {
@@ -76,6 +78,8 @@ public final class RuleChange {
     }
 
     /**
+     * Sets a group's configuration.
+     *
      * @throws RuleRefused if the id of a new group is invalid
      */
     public RuleChange setGroup(RuleGroup group) {
@@ -86,13 +90,13 @@ public final class RuleChange {
         return this;
     }
 
-    /** The group falls back to index 0; it stays as long as it has rules. */
+    /** Resets a group to its default configuration. The group exists as long as it has rules. */
     public RuleChange deleteGroup(String id) {
         groups.put(id, RuleGroup.plain(id));
         return this;
     }
 
-    /** Puts rules in the place of all that the group had. */
+    /** Sets a group's configuration and replaces all its rules. */
     public RuleChange setBundle(RuleGroup group, List<Rule> bundle) {
         deletePrefix(group.id(), "");
         setGroup(group);
@@ -105,7 +109,7 @@ public final class RuleChange {
         return deletePrefix(groupId, "").deleteGroup(groupId);
     }
 
-    /** Deletes the matching groups that the set had before this change, with all their rules. */
+    /** Deletes the matching groups that existed before this change, with all their rules. */
     public RuleChange deleteBundles(Predicate<String> groupId) {
         Set<String> ids = new TreeSet<>(old.groupIds());
         ids.addAll(unreadableGroups);
@@ -115,9 +119,9 @@ public final class RuleChange {
     }
 
     /**
-     * The new set. Rules that differ from before get the next version.
+     * Validates the changes and returns the new set. Modified rules get the next version.
      *
-     * @param nowSeconds unix time, for rules that are new
+     * @param nowSeconds the Unix time to record as the creation time of new rules
      * @throws RuleRefused if a limit is exceeded, or a range would be left without rules or without
      *     a leader
      */
@@ -125,7 +129,7 @@ public final class RuleChange {
         Map<Rule.Key, Rule> stamped = new TreeMap<>(rules);
         stamped.replaceAll((key, rule) -> rule == null ? null : stamped(rule, nowSeconds));
         RuleSet changed = old.with(stamped, groups);
-        // Scheduling resumes with the last unreadable record, so all keys must be valid by then.
+        // Scheduling resumes once the last unreadable record is fixed, so validate all keys then.
         boolean repaired =
                 unreadableRules.size() + unreadableGroups.size() > 0
                         && rules.keySet().containsAll(unreadableRules)

@@ -1,18 +1,22 @@
 package org.pdtoolkit.schedule.rule;
 
 /**
- * How the rules of one group stand to those of others.
+ * The configuration of a rule group, which orders its rules relative to other groups.
  *
- * @param index groups with a lower one come first; equal ones follow their ids
- * @param override where this group has rules, those of all groups before it do not count
+ * @param index groups with a lower index come first; ties are ordered by id
+ * @param override whether this group's rules disable the rules of all earlier groups in their key
+ *     ranges
  */
 public record RuleGroup(String id, long index, boolean override) {
-    /** A group that exists only because rules name it. */
+    /** Returns a group with the default configuration. */
     public static RuleGroup plain(String id) {
         return new RuleGroup(id, 0, false);
     }
 
-    /** Whether there is nothing to keep: the group lasts as long as it has rules. */
+    /**
+     * Returns whether the configuration is the default. Such a group exists only while it has
+     * rules.
+     */
     public boolean plain() {
         return index == 0 && !override;
     }

@@ -10,10 +10,10 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * A rule as a client wrote it: anything may be wrong with it. {@link #check} makes a {@link Rule}
- * of it.
+ * An unvalidated placement rule from a client. {@link #check} converts it to a {@link Rule}.
  *
- * @param startKey hexadecimal, as is {@code endKey}
+ * @param startKey hexadecimal
+ * @param endKey hexadecimal
  */
 public record RuleInput(
         String groupId,
@@ -31,7 +31,7 @@ public record RuleInput(
         long version,
         long createdSeconds) {
 
-    /** A {@link LabelConstraint} as a client wrote it. */
+    /** An unvalidated {@link LabelConstraint}. */
     public record Constraint(String key, String op, List<String> values) {
         public Constraint {
             values = List.copyOf(values);
@@ -44,11 +44,11 @@ public record RuleInput(
     }
 
     /**
-     * The rule, if there is nothing wrong with it by itself. Which mistake is named first is as in
-     * PD's {@code RuleManager.AdjustRule}.
+     * Validates the input, independently of other rules, and returns the rule. The checks run in
+     * the same order as in PD's {@code RuleManager.AdjustRule}.
      *
-     * @param bundle id of the group that the rule was sent with; empty when it came alone
-     * @throws RuleRefused if anything is wrong
+     * @param bundle the group id of the bundle that contained the rule; empty for a single rule
+     * @throws RuleRefused if the input is invalid
      */
     public Rule check(String bundle, Settings settings, StoreTable stores) {
         KeySpan span = span(startKey, endKey, RuleRefused.Kind.CONTENT);
@@ -70,8 +70,8 @@ public record RuleInput(
     }
 
     /**
-     * Returns the rule of a stored record: as {@link #check}, but without limits and without the
-     * checks that depend on settings and stores, which may have changed since.
+     * Parses a stored record. Unlike {@link #check}, this applies no limits and skips the checks
+     * that depend on settings and stores, which may have changed since.
      *
      * @throws RuleRefused if the record is invalid
      */
@@ -141,7 +141,9 @@ public record RuleInput(
     }
 
     /**
-     * @param kind what a wrong order of the keys is
+     * Parses a key range from hexadecimal keys.
+     *
+     * @param kind the error to report if the end key is not greater than the start key
      */
     static KeySpan span(String startKey, String endKey, RuleRefused.Kind kind) {
         KeySpan span = new KeySpan(hex(startKey), hex(endKey));

@@ -4,37 +4,48 @@ import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * Limits on placement rules, rule groups and region label rules. They apply to requests; a record
- * that is already stored loads whatever its size.
+ * Limits on placement rules, rule groups and region label rules. The limits apply only to requests;
+ * stored records are loaded regardless of their size.
  */
 public final class RuleLimits {
-    /** Placement rules in a cluster; also rule groups, label rules and affinity groups. */
+    /**
+     * The maximum number of placement rules. Also limits rule groups, label rules and affinity
+     * groups.
+     */
     public static final int RULES_MAX = 500_000;
 
-    /** Key ranges of all label rules together. */
+    /** The maximum total number of key ranges in all label rules. */
     public static final int LABEL_RANGES_MAX = 1_000_000;
 
-    /** Placement rules that contain one key. Every check of a region there reads all of them. */
+    /**
+     * The maximum number of placement rules that contain one key. Checking a region reads all of
+     * them.
+     */
     public static final int OVERLAP_MAX = 1_024;
 
-    /** Replicas that one rule asks for. */
+    /** The maximum replica count of one rule. */
     public static final int COUNT_MAX = 1_024;
 
-    /** Characters of an id, a label key or a label value. */
+    /** The maximum length of an id, a label key or a label value. */
     public static final int NAME_CHARS_MAX = 4_096;
 
-    /** Bytes of a start or end key. TiKV's keys have 8 KiB at most, before they are encoded. */
+    /** The maximum size of a start or end key. TiKV's keys are at most 8 KiB before encoding. */
     public static final int KEY_BYTES_MAX = 16 * 1_024;
 
-    /** Constraints or location labels of a placement rule; labels of a label rule. */
+    /**
+     * The maximum number of constraints or location labels in a placement rule, or of labels in a
+     * label rule.
+     */
     public static final int LABELS_MAX = 128;
 
-    /** Values in all constraints of a placement rule. */
+    /** The maximum total number of values in the constraints of a placement rule. */
     public static final int VALUES_MAX = 4_096;
 
     private RuleLimits() {}
 
     /**
+     * Checks a value against its limit.
+     *
      * @param what the name of the quantity, for the message
      * @throws RuleRefused if {@code value} is above {@code max}
      */
@@ -44,7 +55,10 @@ public final class RuleLimits {
         }
     }
 
-    /** Checks a total. One that is already above its limit may stay there or shrink. */
+    /**
+     * Checks a total against its limit. A total that already exceeds the limit is accepted unless
+     * it grows.
+     */
     static void checkTotal(RuleRefused.Kind kind, String what, long old, long value, long max) {
         if (value > old) {
             check(kind, "the number of " + what, value, max);
@@ -55,7 +69,10 @@ public final class RuleLimits {
         check(kind, "the length of " + what, name.length(), NAME_CHARS_MAX);
     }
 
-    /** Returns a stored id as its UTF-8 key has it: an unpaired surrogate is a question mark. */
+    /**
+     * Returns the id as it appears in its UTF-8 storage key, with unpaired surrogates replaced by
+     * question marks.
+     */
     public static String wellFormed(String id) {
         return new String(id.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }

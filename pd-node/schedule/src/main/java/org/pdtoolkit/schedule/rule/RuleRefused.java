@@ -1,21 +1,21 @@
 package org.pdtoolkit.schedule.rule;
 
 /**
- * A rule or a set of rules that cannot be taken. Nothing has changed. The message is the whole text
- * that PD answers.
+ * Thrown when a rule or a set of rules is invalid; nothing has been changed. The message is the
+ * complete error string that PD returns.
  */
 public final class RuleRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong, with PD's code and words for it. */
+    /** The type of error, with PD's error code and message format. */
     public enum Kind {
-        /** A key that is no hexadecimal number. */
+        /** A key is not valid hexadecimal. */
         HEX("PD:hex:ErrHexDecodingString", "decode string %s error"),
-        /** A rule that is wrong by itself. */
+        /** A single placement rule is invalid. */
         CONTENT("PD:placement:ErrRuleContent", "invalid rule content, %s"),
-        /** Rules that are wrong together. */
+        /** The combination of placement rules is invalid. */
         LIST("PD:placement:ErrBuildRuleList", "build rule list failed, %s"),
-        /** A region label rule that is wrong. */
+        /** A region label rule is invalid. */
         LABEL_CONTENT("PD:region:ErrRegionRuleContent", "invalid region rule content, %s");
 
         private final String code;

@@ -16,21 +16,22 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * All placement rules of a cluster and their groups. {@link #change()} leads to another set, which
- * shares what has not changed: a change of m rules takes O(m log n).
+ * All placement rules and rule groups of a cluster. {@link #change()} derives a new set that shares
+ * the unchanged parts, so a change of m rules takes O(m log n).
  *
  * <p>Rules apply in the order of group index, group id, rule index and rule id. The start and end
- * keys of all rules cut the key space; a region has to lie between two cuts for rules to apply.
+ * keys of all rules divide the key space into segments, and rules apply to a region only if it lies
+ * within one segment.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 public final class RuleSet {
-    /** Group and id of the rule that a cluster starts with. */
+    /** The group and id of the default rule, which a new cluster starts with. */
     public static final Rule.Key STANDARD_RULE = new Rule.Key("pd", "default");
 
     private static final RuleSet EMPTY = new RuleSet();
 
-    /** By group id and id; the summary is the number of rules. */
+    /** The rules, ordered by group id and rule id. The summary is the number of rules. */
     private final SummaryTree<RankedRule, Integer> rules;
 
     /** The groups that have rules or settings. */
@@ -102,12 +103,15 @@ public final class RuleSet {
         return rules.stream().map(RankedRule::span).toList();
     }
 
-    /** One rule for all keys, as the replication settings ask. */
+    /**
+     * Returns a set with only the default rule, which covers all keys and follows the replication
+     * settings.
+     */
     public static RuleSet standard(Settings settings) {
         return EMPTY.with(Map.of(STANDARD_RULE, standardRule(settings)), Map.of());
     }
 
-    /** Returns the rule of {@link #standard}. */
+    /** Returns the default rule for the given replication settings. */
     public static Rule standardRule(Settings settings) {
         return Rule.of(STANDARD_RULE.groupId(), STANDARD_RULE.id(), Rule.Role.VOTER, 1)
                 .spread(
@@ -117,21 +121,25 @@ public final class RuleSet {
     }
 
     /**
-     * Returns this set with some rules and groups exactly as they are stored, without validation.
+     * Returns a copy with stored rules and groups applied, without validation.
      *
-     * @param ruleEdits null for a rule that is deleted
-     * @param groupEdits a plain group for one whose settings are deleted
+     * @param ruleEdits a null value deletes the rule
+     * @param groupEdits a group with the default configuration deletes the group's settings
      */
     public RuleSet with(Map<Rule.Key, Rule> ruleEdits, Map<String, RuleGroup> groupEdits) {
         return new RuleSet(this, ruleEdits, groupEdits);
     }
 
-    /** Returns the keys of the rules that the change which made this set has set or deleted. */
+    /**
+     * Returns the keys of the rules that were set or deleted by the change that produced this set.
+     */
     public Set<Rule.Key> editedRules() {
         return editedRules;
     }
 
-    /** Returns the ids of the groups that the change which made this set has set or deleted. */
+    /**
+     * Returns the ids of the groups that were set or deleted by the change that produced this set.
+     */
     public Set<String> editedGroups() {
         return editedGroups;
     }
@@ -174,8 +182,8 @@ public final class RuleSet {
     }
 
     /**
-     * Returns the ranges that may have become invalid. Validation reads all rules in them, so the
-     * usual changes of a wide rule, which cannot do that, are left out.
+     * Returns the ranges that may have become invalid. Validation reads all rules in these ranges,
+     * so common changes that cannot invalidate a range are skipped, which matters for wide rules.
      */
     private List<KeySpan> atRisk(RuleSet old, Bytes oldFirst) {
         List<KeySpan> spans = new ArrayList<>();
@@ -200,7 +208,7 @@ public final class RuleSet {
         return spans;
     }
 
-    /** Whether adding the rule can neither add a leader nor hide the last voter. */
+    /** Returns whether adding the rule can neither add a leader nor override the last voter. */
     private static boolean harmless(RankedRule added) {
         Rule.Role role = added.rule().role();
         return role == Rule.Role.VOTER || (role != Rule.Role.LEADER && !overrides(added));
@@ -210,7 +218,7 @@ public final class RuleSet {
         return ranked.rule().override() || ranked.group().override();
     }
 
-    /** Whether two versions of a rule differ only in how many replicas they put where. */
+    /** Returns whether two versions of a rule differ only in replica count and placement. */
     private static boolean sameRole(RankedRule one, RankedRule other) {
         return other != null
                 && one.compareTo(other) == 0
@@ -220,13 +228,16 @@ public final class RuleSet {
                 && one.rule().override() == other.rule().override();
     }
 
-    /** Rules for a region; none when they change inside its keys, so that it has to be split. */
+    /**
+     * Returns the rules for a region. The list is empty if the region crosses a rule boundary and
+     * must be split.
+     */
     public List<Rule> of(Region region) {
         return of(region.span());
     }
 
     /**
-     * Returns the rules that apply to all of {@code span}. There are none either where the stored
+     * Returns the rules that apply to all of {@code span}. The list is also empty where the stored
      * rules fail {@link #validate()}, so that nothing is scheduled there.
      */
     public List<Rule> of(KeySpan span) {
@@ -257,8 +268,8 @@ public final class RuleSet {
     }
 
     /**
-     * Returns a hash that changes with the rules that contain {@code span}; 0 when they change
-     * inside it. It is comparable only between sets that were derived from one another.
+     * Returns a hash of the rules that contain {@code span}, or 0 if a rule boundary lies inside
+     * it. Hashes are comparable only between sets that were derived from one another.
      */
     public int stamp(KeySpan span) {
         long hash = 0;
@@ -277,22 +288,22 @@ public final class RuleSet {
         return Spans.union(changed);
     }
 
-    /** Every rule whose range holds the key, whether it is overridden or not. */
+    /** Returns every rule whose range contains the key, including overridden rules. */
     public List<Rule> at(Bytes key) {
         return index.at(key).stream().map(RankedRule::rule).toList();
     }
 
-    /** Where rules start or end inside {@code span}. */
+    /** Returns the rule boundaries inside {@code span}. */
     public List<Bytes> splitKeys(KeySpan span) {
         return boundaries.splitKeys(span);
     }
 
-    /** Whether {@link #splitKeys} has any. */
+    /** Returns whether a rule boundary lies inside {@code span}. */
     public boolean splits(KeySpan span) {
         return boundaries.splits(span);
     }
 
-    /** Null when there is none. */
+    /** Returns the rule, or null if there is none. */
     public Rule get(String groupId, String id) {
         RankedRule ranked = ranked(new Rule.Key(groupId, id));
         return ranked == null ? null : ranked.rule();
@@ -307,12 +318,15 @@ public final class RuleSet {
         return rules.summary(0);
     }
 
-    /** In the order in which they apply. */
+    /** Returns all rules in the order in which they apply. */
     public List<Rule> all() {
         return rules.all().stream().sorted().map(RankedRule::rule).toList();
     }
 
-    /** In the order in which they apply; none for an unknown group. */
+    /**
+     * Returns a group's rules in the order in which they apply. The list is empty for an unknown
+     * group.
+     */
     public List<Rule> ofGroup(String groupId) {
         return withPrefix(groupId, "").stream()
                 .sorted(Comparator.comparingLong(Rule::index))
@@ -333,12 +347,12 @@ public final class RuleSet {
                 .toList();
     }
 
-    /** Null when no rule and no setting names it. */
+    /** Returns the group, or null if it has neither rules nor settings. */
     public RuleGroup group(String id) {
         return groups.get(id);
     }
 
-    /** Returns the settings of a group, which are the default ones if it is unknown. */
+    /** Returns the settings of a group, or the default settings if the group is unknown. */
     public RuleGroup groupOrPlain(String id) {
         RuleGroup group = groups.get(id);
         return group == null ? RuleGroup.plain(id) : group;
@@ -352,12 +366,12 @@ public final class RuleSet {
         return groups.keySet();
     }
 
-    /** In the order in which they apply. */
+    /** Returns all groups in the order in which they apply. */
     public List<RuleGroup> groups() {
         return groups.values().stream().sorted(Comparator.comparingLong(RuleGroup::index)).toList();
     }
 
-    /** Starts a change of several rules and groups at once. */
+    /** Starts an atomic change of rules and groups. */
     public RuleChange change() {
         return change(Set.of(), Set.of());
     }
@@ -371,8 +385,8 @@ public final class RuleSet {
     }
 
     /**
-     * The same rules but for the standard one, which goes with the replication settings as long as
-     * nobody has changed it by itself.
+     * Returns this set with the default rule updated to the new replication settings. The rule is
+     * left unchanged if it was edited and no longer matches the old settings.
      */
     public RuleSet following(Settings old, Settings settings) {
         Rule before = standardRule(old);

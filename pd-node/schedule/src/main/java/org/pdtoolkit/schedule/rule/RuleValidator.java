@@ -12,20 +12,21 @@ import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
  * Checks that the rules which apply to each key allow exactly one leader. Sweeps over the given key
- * ranges only, and updates the rules at the current key instead of listing them for each segment.
+ * ranges only, and maintains the active rules incrementally instead of listing them for each
+ * segment.
  *
- * <p>Thread: one; an instance serves one sweep.
+ * <p>Thread: not thread-safe; an instance is used for one sweep.
  */
 final class RuleValidator {
     private final Boundaries boundaries;
 
-    /** The rules that the sweep meets, by start key. */
+    /** The rules that overlap the swept ranges, ordered by start key. */
     private final List<RankedRule> rules;
 
     private int next;
     private int open;
 
-    /** The open rules that have an end key. */
+    /** The active rules that have an end key. */
     private final PriorityQueue<RankedRule> ending =
             new PriorityQueue<>(Comparator.comparing(rule -> rule.span().end()));
 
@@ -108,7 +109,7 @@ final class RuleValidator {
         }
     }
 
-    /** Adds up the counts of the rules that are not overridden, until there are {@code enough}. */
+    /** Sums the replica counts of the rules that are not overridden, stopping at {@code enough}. */
     private long applied(NavigableSet<RankedRule> candidates, int enough) {
         RankedRule cutoff =
                 inOverridingGroups.isEmpty() ? null : inOverridingGroups.last().groupStart();
@@ -123,7 +124,9 @@ final class RuleValidator {
         return count;
     }
 
-    /** Returns whether the rules that apply to a key, overrides taken out, are valid together. */
+    /**
+     * Returns whether the rules that apply to a key, after resolving overrides, are valid together.
+     */
     static boolean isValid(List<Rule> applied) {
         long leaders = 0;
         long voters = 0;

@@ -13,10 +13,10 @@ import org.pdtoolkit.schedule.rule.SummaryTree.Node;
  * A persistent interval tree: finds the items whose key range contains a key or overlaps a range.
  * Each item is stored once, however the ranges overlap.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 final class SpanIndex<T> {
-    /** The latest end key in a subtree, and the item that comes first in the order of items. */
+    /** The greatest end key in a subtree, and the subtree's first item in item order. */
     private record Reach<T>(Bytes end, T first) {}
 
     private final Function<T, KeySpan> spanOf;
@@ -26,7 +26,8 @@ final class SpanIndex<T> {
     /**
      * Creates an empty index.
      *
-     * @param order of the items at one key; items with the same range and rank count as one
+     * @param order the order of items that contain the same key; items with the same range that
+     *     compare equal count as one
      */
     SpanIndex(Function<T, KeySpan> spanOf, Comparator<T> order) {
         this.spanOf = spanOf;
@@ -55,7 +56,9 @@ final class SpanIndex<T> {
                         precedes(one.first, other.first) ? one.first : other.first);
     }
 
-    /** Every item precedes null. */
+    /**
+     * Returns whether {@code item} sorts before {@code other}, or true if {@code other} is null.
+     */
     private boolean precedes(T item, T other) {
         return other == null || order.compare(item, other) < 0;
     }
@@ -115,7 +118,8 @@ final class SpanIndex<T> {
         List<T> found = new ArrayList<>();
         Bytes from = Bytes.EMPTY;
         for (KeySpan span : Spans.union(spans)) {
-            // An item that starts earlier and reaches this range has overlapped the previous one.
+            // An item that starts earlier and reaches this range was already found for the previous
+            // range.
             overlapping(tree.root(), from, span, found);
             from = span.end();
         }

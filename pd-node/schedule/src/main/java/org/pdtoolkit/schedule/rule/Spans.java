@@ -7,7 +7,7 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 
-/** Operations on key ranges, whose end key is empty when they have no end. */
+/** Operations on key ranges. An empty end key means that the range is unbounded. */
 final class Spans {
     private Spans() {}
 

@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
  * <p>A change of m elements takes O(m log n) and shares all other nodes with the previous version.
  * The collection libraries offer neither the summaries nor {@link #addedSince}.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread: immutable and thread-safe.
  */
 final class SummaryTree<E, S> {
     /** Computes the summary of a subtree. The summary of an empty subtree is null. */
@@ -52,9 +52,9 @@ final class SummaryTree<E, S> {
     }
 
     /**
-     * Returns an element, or null if there is none.
+     * Returns a matching element, or null if there is none.
      *
-     * @param probe compares what is wanted with an element
+     * @param probe compares the search key with an element
      */
     E find(ToIntFunction<E> probe) {
         Node<E, S> node = nodeOf(probe);
@@ -124,7 +124,10 @@ final class SummaryTree<E, S> {
         addedSince(node.right, old, action);
     }
 
-    /** Returns the matching elements in order, skipping each subtree whose summary fails. */
+    /**
+     * Returns the matching elements in order, skipping subtrees whose summary fails {@code
+     * mayContain}.
+     */
     List<E> select(Predicate<S> mayContain, Predicate<E> matches) {
         List<E> found = new ArrayList<>();
         select(root, mayContain, matches, found);
@@ -142,7 +145,10 @@ final class SummaryTree<E, S> {
         }
     }
 
-    /** Removes some elements, then adds or replaces others. Among equal ones the last wins. */
+    /**
+     * Returns a copy with some elements removed, then others added or replaced. The last of several
+     * equal elements wins.
+     */
     SummaryTree<E, S> with(Collection<E> removed, Collection<E> added) {
         if (removed.isEmpty() && added.isEmpty()) {
             return this;

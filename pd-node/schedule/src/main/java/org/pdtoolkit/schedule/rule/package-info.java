@@ -1,6 +1,5 @@
 /**
- * Where replicas ought to be: placement rules, labels of key ranges, and how well a region's peers
- * fit what the rules ask for.
+ * Placement rules, region label rules, and the fit of a region's peers to its placement rules.
  *
  * <p>Start with {@link org.pdtoolkit.schedule.rule.RuleSet} and {@link
  * org.pdtoolkit.schedule.rule.RegionFit}. May import {@code region}, {@code option} and {@code

@@ -1,9 +1,8 @@
 package org.pdtoolkit.schedule.store;
 
 /**
- * Hull moving average: follows a changing value more closely than a plain average of the same
- * length, and is as smooth. It is a weighted average over {@code sqrt(n)} values of "twice the
- * average of half the length, less that of the whole length".
+ * A Hull moving average, which lags less than a simple average of the same length and is as smooth.
+ * It is {@code WMA(2 * WMA(n / 2) - WMA(n), sqrt(n))}, where WMA is a weighted moving average.
  */
 final class HullAverage {
     private final Weighted half;
@@ -22,12 +21,12 @@ final class HullAverage {
         smoothed.add(2 * half.get() - whole.get());
     }
 
-    /** 0 before the first value. */
+    /** Returns the average, or 0 if no value has been added. */
     double get() {
         return smoothed.get();
     }
 
-    /** The newest value weighs as much as the length, each older one a whole less. */
+    /** A linearly weighted moving average, in which the newest value has the highest weight. */
     private static final class Weighted {
         private final double[] values;
         private long added;

@@ -5,14 +5,14 @@ import java.util.List;
 
 /** Reads the ids of stores and regions from JSON values. */
 public final class Ids {
-    /** Up to here a double holds every integer. */
+    /** A double represents every integer up to this value exactly. */
     private static final double EXACT_MAX = 1L << 53;
 
     private Ids() {}
 
     /**
-     * Returns the id, unsigned, or null unless the value is an integer of at most 64 bits. Rounding
-     * or truncating would name another store or region than the client meant.
+     * Returns the unsigned id, or null unless the value is an integer of at most 64 bits. Rounding
+     * or truncating would select a different store or region than the client meant.
      */
     public static Long of(Object json) {
         if (json instanceof Long id) {

@@ -1,12 +1,12 @@
 package org.pdtoolkit.schedule.store;
 
-/** Where a store is in its life. The order is that of metapb.NodeState. */
+/** The life cycle state of a store. The order matches metapb.NodeState. */
 public enum NodeState {
-    /** New; counts as serving for everything that is scheduled. */
+    /** The store is new. Scheduling treats it as serving. */
     PREPARING,
     SERVING,
-    /** Its peers are being moved away. */
+    /** The store's peers are being moved to other stores. */
     REMOVING,
-    /** Holds nothing any more and never comes back. */
+    /** The store holds no peers and can never rejoin. */
     REMOVED
 }

@@ -1,6 +1,9 @@
 package org.pdtoolkit.schedule.store;
 
-/** How urgent an operator is. A higher one replaces a lower one and gets past more limits. */
+/**
+ * The priority of an operator. A higher-priority operator replaces a lower-priority one and
+ * bypasses more limits.
+ */
 public enum Priority {
     LOW,
     MEDIUM,

@@ -1,17 +1,17 @@
 package org.pdtoolkit.schedule.store;
 
 /**
- * What a store says of how its speed develops; all 0 when it says nothing.
+ * The performance trend that a store reports. All values are 0 if it reports none.
  *
- * @param cause how long its disk and network take
- * @param causeRate above 0: longer and longer
- * @param result how much it gets done
- * @param resultRate below 0: less and less
+ * @param cause the disk and network latency
+ * @param causeRate positive if the latency is rising
+ * @param result the throughput
+ * @param resultRate negative if the throughput is falling
  */
 public record SlowTrend(double cause, double causeRate, double result, double resultRate) {
     public static final SlowTrend NONE = new SlowTrend(0, 0, 0, 0);
 
-    /** What is closer to 0 counts as 0. */
+    /** Values with a smaller magnitude count as 0. */
     private static final double LEAST = 1e-9;
 
     public boolean takesLonger() {
@@ -26,7 +26,7 @@ public record SlowTrend(double cause, double causeRate, double result, double re
         return other.cause > LEAST && cause - other.cause > LEAST;
     }
 
-    /** Whether it is as quick as {@code other}, give or take a tenth. */
+    /** Returns whether this store's latency is at most 10% higher than that of {@code other}. */
     public boolean keepsUpWith(SlowTrend other) {
         return other.cause > LEAST && cause > LEAST && cause <= other.cause * 1.1;
     }

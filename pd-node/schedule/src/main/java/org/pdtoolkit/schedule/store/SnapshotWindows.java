@@ -1,13 +1,13 @@
 package org.pdtoolkit.schedule.store;
 
 /**
- * How much snapshot data a store may be sending, one window a {@link Priority}: a more urgent
- * operator may also use what is free in the windows below its own.
+ * Limits the snapshot data that a store has in flight, with one window per {@link Priority}. An
+ * operator may also use free capacity in the windows of lower priorities.
  */
 final class SnapshotWindows {
     private static final long STANDARD_MIB = 100;
 
-    /** A window with so much room is open, whatever then goes through. */
+    /** A window with this much free capacity accepts a snapshot of any size. */
     private static final long ROOM_MIB = 10;
 
     private static final double BY_LAST_ERROR = 20;
@@ -31,7 +31,7 @@ final class SnapshotWindows {
         return used[window] + ROOM_MIB <= sizes[window];
     }
 
-    /** The lowest open window that the priority may use; -1 when there is none. */
+    /** Returns the lowest open window that the priority may use, or -1 if there is none. */
     private int openFor(Priority priority) {
         for (int i = 0; i <= priority.ordinal(); i++) {
             if (open(i)) {
@@ -62,10 +62,10 @@ final class SnapshotWindows {
     }
 
     /**
-     * Adapts the size to how long a snapshot took. Nothing is learnt while the lowest window is
-     * open: then the size held no operator up.
+     * Adjusts the window sizes based on a snapshot's duration. Does nothing while the lowest window
+     * is open, because then the size has not delayed any operator.
      *
-     * @param error positive: the store was quick, it can send more at once
+     * @param error positive if the store was fast and can send more concurrently
      */
     void learn(double error) {
         if (open(0)) {

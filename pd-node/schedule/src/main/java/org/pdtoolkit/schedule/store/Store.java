@@ -3,29 +3,29 @@ package org.pdtoolkit.schedule.store;
 import java.util.Objects;
 
 /**
- * A store as scheduling sees it.
+ * The scheduling state of a store.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class Store {
-    /** No heartbeat for longer than this: no leaders and no new peers. */
+    /** A store without a heartbeat for this long gets no leaders and no new peers. */
     public static final long DISCONNECTED_MILLIS = 20_000;
 
     public static final long UNHEALTHY_MILLIS = 600_000;
 
-    /** Ten minutes at one heartbeat in ten seconds. */
+    /** Ten minutes of heartbeats, at one every ten seconds. */
     private static final int AVERAGED_HEARTBEATS = 60;
 
     private static final long SLOW_SCORE = 80;
 
-    /** In {@link #lastHeartbeat()}: there was none. */
+    /** Returned by {@link #lastHeartbeat()} if there has been no heartbeat. */
     public static final long NEVER = Long.MIN_VALUE;
 
     private StoreInfo info;
     private StoreStats stats = StoreStats.NONE;
     private long lastHeartbeat = NEVER;
 
-    /** When this leader took the store over; {@link #NEVER} if it registered in this term. */
+    /** The start of this term, or {@link #NEVER} if the store registered in this term. */
     private long inheritedAt = NEVER;
 
     private boolean heardInTerm;
@@ -58,7 +58,7 @@ public final class Store {
         return stats;
     }
 
-    /** Monotonic milliseconds, or {@link #NEVER}. */
+    /** Returns the time of the last heartbeat in monotonic milliseconds, or {@link #NEVER}. */
     public long lastHeartbeat() {
         return lastHeartbeat;
     }
@@ -76,20 +76,25 @@ public final class Store {
     }
 
     /**
-     * Sets the last heartbeat from the store's record, which can be minutes behind.
+     * Sets the last heartbeat time from the persisted record, which can be minutes old.
      *
-     * @param at monotonic milliseconds; may be before this process began
+     * @param at monotonic milliseconds; may be before this process started
      */
     public void heardBefore(long at) {
         lastHeartbeat = Math.max(lastHeartbeat, at);
     }
 
-    /** Marks the store as known from an earlier term: its silence counts from {@code termStart}. */
+    /**
+     * Marks the store as known from an earlier term. Its time without heartbeats is measured from
+     * {@code termStart}.
+     */
     public void inherit(long termStart) {
         inheritedAt = termStart;
     }
 
-    /** Marks the store as first registered in this term: no other leader can have heard it. */
+    /**
+     * Marks the store as first registered in this term, so no other leader has had its heartbeats.
+     */
     public void markNew() {
         inheritedAt = NEVER;
     }
@@ -99,14 +104,17 @@ public final class Store {
         return inheritedAt != NEVER;
     }
 
-    /** Free space without its sudden changes, such as those of a compaction. */
+    /**
+     * Returns a moving average of the free space, which hides spikes such as those from compaction.
+     */
     public double smoothAvailableBytes() {
         return Math.max(0, availableBytes.get());
     }
 
     /**
-     * Returns how long the store is known to have been silent, which is at most the age of this
-     * term for an inherited store. {@link Long#MAX_VALUE} for a new store without a heartbeat.
+     * Returns how long the store is known to have sent no heartbeat, which is at most the age of
+     * this term for an inherited store. Returns {@link Long#MAX_VALUE} for a new store without a
+     * heartbeat.
      */
     public long silentMillis(long now) {
         return millisSince(Math.max(lastHeartbeat, inheritedAt), now);
@@ -116,7 +124,7 @@ public final class Store {
         return time == NEVER ? Long.MAX_VALUE : now - time;
     }
 
-    /** Preparing or serving: peers may stay here. */
+    /** Returns whether the store is preparing or serving, so that it may keep its peers. */
     public boolean up() {
         return info.state() == NodeState.PREPARING || info.state() == NodeState.SERVING;
     }
@@ -131,7 +139,8 @@ public final class Store {
 
     /**
      * Returns whether no recent heartbeat is known, so that nothing should rely on the store. At
-     * the start of a term this can be true of a healthy store; use {@link #silent} to give one up.
+     * the start of a term this can be true for a healthy store; use {@link #silent} to decide that
+     * a store has failed.
      */
     public boolean disconnected(long now) {
         return millisSince(lastHeartbeat, now) > DISCONNECTED_MILLIS;
@@ -155,7 +164,9 @@ public final class Store {
         regionWeight = region;
     }
 
-    /** No leader may come here until {@link #resumeLeaderIn} was called as often as this. */
+    /**
+     * Pauses leader transfers to this store. Each call needs a matching {@link #resumeLeaderIn}.
+     */
     public void pauseLeaderIn() {
         leaderInPauses++;
     }
@@ -168,7 +179,9 @@ public final class Store {
         return leaderInPauses > 0;
     }
 
-    /** No leader may go away until {@link #resumeLeaderOut} was called as often as this. */
+    /**
+     * Pauses leader transfers from this store. Each call needs a matching {@link #resumeLeaderOut}.
+     */
     public void pauseLeaderOut() {
         leaderOutPauses++;
     }
@@ -181,7 +194,7 @@ public final class Store {
         return leaderOutPauses > 0;
     }
 
-    /** Its leaders are moved away because its disk is slow. */
+    /** Returns whether the store's leaders are evicted because its disk is slow. */
     public boolean evictedAsSlow() {
         return evictedAsSlow;
     }
@@ -190,7 +203,7 @@ public final class Store {
         evictedAsSlow = evicted;
     }
 
-    /** Its leaders are moved away because it is shutting down. */
+    /** Returns whether the store's leaders are evicted because it is shutting down. */
     public boolean evictedAsStopping() {
         return evictedAsStopping;
     }
@@ -199,7 +212,10 @@ public final class Store {
         evictedAsStopping = evicted;
     }
 
-    /** Its leaders are moved away because its latency rises while others' does not. */
+    /**
+     * Returns whether the store's leaders are evicted because its latency is rising while that of
+     * other stores is not.
+     */
     public boolean evictedByTrend() {
         return evictedByTrend;
     }
@@ -208,7 +224,7 @@ public final class Store {
         evictedByTrend = evicted;
     }
 
-    /** For any of the three reasons above. */
+    /** Returns whether the store's leaders are evicted for any of the three reasons above. */
     public boolean evicted() {
         return evictedAsSlow || evictedAsStopping || evictedByTrend;
     }

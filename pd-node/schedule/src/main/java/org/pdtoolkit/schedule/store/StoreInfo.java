@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a store says about itself when it starts, and what operators have decided about it.
+ * A store's metadata: the values it registers at startup and the state set by administrators.
  *
  * @param id unsigned
- * @param labels name to value, in the store's order
- * @param physicallyDestroyed its data are gone for good
- * @param startSeconds unix time of its start
- * @param lastHeartbeatNanos unix time; 0 when there was none
+ * @param labels label values by name, in the store's order
+ * @param physicallyDestroyed whether the store's data is permanently lost
+ * @param startSeconds the Unix time at which the store started
+ * @param lastHeartbeatNanos Unix time; 0 if there has been no heartbeat
  */
 public record StoreInfo(
         long id,
@@ -32,13 +32,15 @@ public record StoreInfo(
         labels = Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }
 
-    /** A store that says nothing but its address and where it stands. */
+    /** Creates the metadata of a serving store with only an address and labels. */
     public static StoreInfo of(long id, String address, Map<String, String> labels) {
         return new StoreInfo(
                 id, address, "", "", "", "", "", labels, NodeState.SERVING, false, 0, 0);
     }
 
-    /** Value of a label, whose name is compared without case; empty when it is not set. */
+    /**
+     * Returns a label's value, or an empty string if it is not set. The name is case-insensitive.
+     */
     public String label(String name) {
         String exact = labels.get(name);
         if (exact != null) {
@@ -73,7 +75,7 @@ public record StoreInfo(
         return label("engine").startsWith("tiflash");
     }
 
-    /** A TiFlash node that computes and holds no data. */
+    /** Returns whether this is a TiFlash compute node, which holds no data. */
     public boolean tiflashCompute() {
         return label("engine").equals("tiflash_compute");
     }

@@ -9,12 +9,12 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 
 /**
- * How much operators may ask of each store at a time.
+ * Limits the rate at which operators put load on each store.
  *
- * <p>With {@code store-limit-version} v1 every store takes in and gives away so many peers a
- * minute. With v2 only the sending of snapshots is limited, by their size.
+ * <p>With {@code store-limit-version} v1, the number of peers added and removed per minute is
+ * limited. With v2, only the size of outgoing snapshots is limited.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class StoreLimits {
     /** Cost of adding or removing a peer of an ordinary region. */
@@ -25,10 +25,10 @@ public final class StoreLimits {
 
     public static final long SMALL_REGION_MIB = 20;
 
-    /** Below this many seconds a snapshot says nothing about the store's speed. */
+    /** Snapshot durations below this are too short to indicate the store's speed. */
     private static final long SNAPSHOT_SECONDS_MIN = 5;
 
-    /** What an operator does to a store. */
+    /** The type of work that an operator causes on a store. */
     public enum Change {
         ADD_PEER,
         REMOVE_PEER,
@@ -46,7 +46,9 @@ public final class StoreLimits {
     private final LongSupplier now;
 
     /**
-     * @param now monotonic milliseconds
+     * Creates the limits with default rates.
+     *
+     * @param now supplies monotonic milliseconds
      */
     public StoreLimits(Supplier<Settings> settings, LongSupplier now) {
         this.settings = settings;
@@ -54,15 +56,15 @@ public final class StoreLimits {
     }
 
     /**
-     * Sets how many peers a store takes in or gives away a minute. It holds at once.
+     * Sets the number of peers that may be added or removed per minute, effective immediately.
      *
-     * @param perMinute 0: as many as come
+     * @param perMinute 0 for no limit
      */
     public void rate(long storeId, Change change, double perMinute) {
         store(storeId).perMinute.put(change, perMinute);
     }
 
-    /** The rate that was set for the store, or else the default one. */
+    /** Returns the store's configured rate, or the default rate if it has none. */
     public double rate(long storeId, Change change) {
         OneStore store = stores.get(storeId);
         Double own = store == null ? null : store.perMinute.get(change);
@@ -76,16 +78,16 @@ public final class StoreLimits {
         };
     }
 
-    /** Forgets all about a store that is gone. */
+    /** Discards the limits and usage of a deleted store. */
     public void forget(long storeId) {
         stores.remove(storeId);
     }
 
     /**
-     * Whether the store can take the change on now.
+     * Returns whether the store's limit currently allows the change.
      *
-     * @param cost of a peer {@link #REGION_COST}, {@link #SMALL_REGION_COST} or 0; of a snapshot
-     *     its MiB
+     * @param cost {@link #REGION_COST}, {@link #SMALL_REGION_COST} or 0 for a peer; the size in MiB
+     *     for a snapshot
      */
     public boolean allows(long storeId, Change change, long cost, Priority priority) {
         if (bySnapshots()) {
@@ -94,7 +96,7 @@ public final class StoreLimits {
         return change == Change.SEND_SNAPSHOT || bucket(storeId, change).has(cost, now.getAsLong());
     }
 
-    /** Books a change that begins. */
+    /** Charges the cost of a change that is starting. */
     public void take(long storeId, Change change, long cost, Priority priority) {
         if (bySnapshots()) {
             if (change == Change.SEND_SNAPSHOT) {
@@ -105,7 +107,10 @@ public final class StoreLimits {
         }
     }
 
-    /** Ends a change, done or not. Only snapshots give anything back. */
+    /**
+     * Releases the cost of a change that has ended, successfully or not. Only snapshot costs are
+     * released.
+     */
     public void giveBack(long storeId, Change change, long cost) {
         if (change == Change.SEND_SNAPSHOT) {
             store(storeId).windows.giveBack(cost);
@@ -113,10 +118,10 @@ public final class StoreLimits {
     }
 
     /**
-     * Hears from the sender's heartbeat how a snapshot went.
+     * Records a snapshot's duration, as reported in the sender's heartbeat.
      *
-     * @param workSeconds spent on making and sending it
-     * @param totalSeconds with the time it waited
+     * @param workSeconds the time spent generating and sending the snapshot
+     * @param totalSeconds the same, plus the time it was queued
      */
     public void snapshotSent(long storeId, long workSeconds, long totalSeconds) {
         double error = 2.0 * Math.max(SNAPSHOT_SECONDS_MIN, workSeconds) - totalSeconds;
@@ -135,7 +140,10 @@ public final class StoreLimits {
         return stores.computeIfAbsent(storeId, id -> new OneStore());
     }
 
-    /** A changed rate begins with a full bucket, so that a store is never stuck on an old one. */
+    /**
+     * Returns the token bucket. A rate change creates a full bucket, so the old rate never blocks
+     * the store.
+     */
     private TokenBucket bucket(long storeId, Change change) {
         double perMinute = rate(storeId, change);
         return store(storeId)

@@ -3,19 +3,17 @@ package org.pdtoolkit.schedule.store;
 import java.util.List;
 
 /**
- * What a store heartbeat says of reading alone.
+ * The read statistics in a store heartbeat.
  *
- * @param queries since the heartbeat before
- * @param cpuPercent of the threads that read: 100 is one core
- * @param hottest the peers here that were read most
+ * @param queries the read queries since the previous heartbeat
+ * @param cpuPercent the CPU usage of the read threads; 100 is one core
+ * @param hottest the most-read peers on the store
  */
 public record StoreReads(long queries, long cpuPercent, List<PeerReads> hottest) {
     public static final StoreReads NONE = new StoreReads(0, 0, List.of());
 
     /**
-     * What was read from one peer.
-     *
-     * @param bytes since the heartbeat before, as are the next two
+     * The reads from one peer. Bytes, keys and queries are counted since the previous heartbeat.
      */
     public record PeerReads(long regionId, long bytes, long keys, long queries, long cpuPercent) {}
 

@@ -3,16 +3,15 @@ package org.pdtoolkit.schedule.store;
 import java.util.Map;
 
 /**
- * What a store heartbeat says of its load.
+ * The statistics in a store heartbeat. Bytes and keys read and written, and queries, are counted
+ * since the previous heartbeat.
  *
- * @param capacityBytes as are the next two
- * @param slowScore 1 (fine) to 100
- * @param networkSlowScores of the ways to other stores, by their ids
- * @param writtenBytes since the heartbeat before, as are the next four
- * @param queries reads and writes together
- * @param cpuPercent of all threads: 100 is one core
- * @param reads what is known of reading alone
- * @param trend whether it becomes slower
+ * @param slowScore from 1 (healthy) to 100
+ * @param networkSlowScores the slow scores of the connections to other stores, by store id
+ * @param queries the total of read and write queries
+ * @param cpuPercent the CPU usage of all threads; 100 is one core
+ * @param reads the read statistics
+ * @param trend the latency and throughput trend
  */
 public record StoreStats(
         long capacityBytes,
@@ -40,7 +39,7 @@ public record StoreStats(
         networkSlowScores = Map.copyOf(networkSlowScores);
     }
 
-    /** A heartbeat that tells nothing of reading alone, and no trend. */
+    /** Creates statistics without separate read statistics and without a trend. */
     public StoreStats(
             long capacityBytes,
             long availableBytes,

@@ -5,14 +5,14 @@ import java.util.Collections;
 import java.util.TreeMap;
 
 /**
- * All stores that the cluster knows, removed ones too, in the order of their ids.
+ * All known stores, including tombstones, ordered by id.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Thread: confined to the thread that owns the cluster.
  */
 public final class StoreTable {
     private final TreeMap<Long, Store> stores = new TreeMap<>(Long::compareUnsigned);
 
-    /** Null when unknown. */
+    /** Returns the store, or null if it is unknown. */
     public Store get(long id) {
         return stores.get(id);
     }

@@ -1,7 +1,8 @@
 package org.pdtoolkit.schedule.store;
 
 /**
- * How many changes a store takes in one direction: a steady rate, and some at once after a rest.
+ * A token bucket that limits peer additions or removals on a store to a steady rate, with a small
+ * burst.
  */
 final class TokenBucket {
     private static final double SECONDS_PER_MINUTE = 60;
@@ -12,7 +13,7 @@ final class TokenBucket {
     private double tokens;
     private long filledAt;
 
-    /** A full bucket. */
+    /** Creates a full bucket. */
     TokenBucket(double perMinute, long now) {
         this.perMinute = perMinute;
         tokensMax = StoreLimits.REGION_COST * Math.max(1, perMinute / SECONDS_PER_MINUTE);
@@ -34,7 +35,7 @@ final class TokenBucket {
         return tokens >= cost;
     }
 
-    /** Takes all or, when there are too few, nothing. */
+    /** Takes {@code cost} tokens, or none if too few are available. */
     void take(long cost, long now) {
         if (has(cost, now)) {
             tokens -= cost;

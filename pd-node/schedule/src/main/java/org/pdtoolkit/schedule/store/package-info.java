@@ -1,5 +1,5 @@
 /**
- * The stores of the cluster: what they are, what they report, and what they may be asked to do.
+ * The stores of the cluster: their metadata, heartbeat statistics and rate limits.
  *
  * <p>Start with {@link org.pdtoolkit.schedule.store.Store}. May import {@code
  * org.pdtoolkit.schedule.region}, {@code org.pdtoolkit.schedule.option} and {@code

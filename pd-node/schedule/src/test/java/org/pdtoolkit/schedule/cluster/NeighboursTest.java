@@ -27,14 +27,15 @@ class NeighboursTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    /** M12. */
+    /** Rule M12: regions of different tables are not merged if cross-table merge is off. */
     @ParameterizedTest
     @CsvSource({
         TABLE_100 + ", " + TABLE_101 + ", table, false",
         TABLE_100 + ", " + ROWS_OF_100 + ", table, true",
         TABLE_100 + ", " + TABLE_101 + ", raw, true"
     })
-    void tablesStayApartIfThatIsAskedFor(String start, String border, String keys, boolean may) {
+    void tablesAreNotMergedWithoutCrossTableMerge(
+            String start, String border, String keys, boolean may) {
         Region one = region(1, start, border);
         Region other = region(2, border, "");
         assertEquals(true, Neighbours.mayMerge(cluster, one, other));

@@ -40,8 +40,7 @@ class RegionSurveyTest {
             {1*,2,3}    | 144 | 1       | oversized-region
             {1*,2,3}    | 100 | 1440000 | oversized-region
             """)
-    void aRegionIsListedUnderWhatIsOddAboutIt(
-            String peers, long mib, long keys, String conditions) {
+    void listsRegionsByCondition(String peers, long mib, long keys, String conditions) {
         Fixture.stores(cluster, 5);
         Store store = cluster.stores().get(4);
         store.info(store.info().in(NodeState.REMOVING));
@@ -88,7 +87,7 @@ class RegionSurveyTest {
     }
 
     @Test
-    void whatWasOnlyReadFromDiskIsNotJudged() {
+    void ignoresRegionsWithoutAHeartbeat() {
         cluster.regions().put(Fixture.region(1, "{1*}").toBuilder().reported(false).build());
         assertEquals(List.of(), RegionSurvey.of(cluster).regions(Condition.MISS_PEER));
     }

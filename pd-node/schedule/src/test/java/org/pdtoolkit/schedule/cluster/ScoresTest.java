@@ -19,7 +19,7 @@ class ScoresTest {
     private final Cluster cluster = Fixture.cluster();
     private long lastId;
 
-    /** A new store that leads one region of so many MiB. */
+    /** Adds a store that leads one region of the given size. */
     private Store store(double capacity, double available, double used, long sizeMib) {
         lastId++;
         Store store = new Store(StoreInfo.of(lastId, "store" + lastId, Map.of()));
@@ -50,7 +50,7 @@ class ScoresTest {
             K3 | v2      | 1000      | 500      | 500  | 512000 | -96   | 736970.847
             K4 | v1      | 1         | 0.5      | 0.5  | 600    | 0     | 600
             K4 | v1      | 1         | 0.1953125| 0.8  | 900    | 0     | 1073741624
-            # more is taken away than there is
+            # the negative delta exceeds the size
             -  | v2      | 1000      | 1000     | 0    | 5      | -6    | 5
             """)
     void aRegionScoreGrowsWithSizeAndShrinkingSpace(
@@ -70,7 +70,7 @@ class ScoresTest {
         assertEquals(expected / 2, Scores.region(cluster, store, deltaMib), 0.01, id);
     }
 
-    /** Free GiB, GiB in all, and how many MiB of regions a used MiB of disk holds. */
+    /** The columns are free GiB, total GiB, and the MiB of region data per used MiB of disk. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -80,7 +80,7 @@ class ScoresTest {
             ID | FREE_A | ALL_A | FACTOR_A | FREE_B | ALL_B | FACTOR_B | DELTA
             K5 | 10     | 1000  | 1.4      | 10     | 100   | 1.4      | 0
             K6 | 60     | 100   | 1        | 80     | 100   | 2        | 0
-            # the same share free, and less space in all
+            # the same free ratio on a smaller disk
             -  | 20     | 100   | 1.4      | 200    | 1000  | 1.4      | 0
             -  | 10     | 100   | 1.5      | 10     | 100   | 1.4      | 0
             -  | 2      | 100   | 3        | 100    | 10000 | 3        | 0
@@ -105,7 +105,7 @@ class ScoresTest {
     }
 
     @Test
-    void theOldFormulaHasNoJumpBetweenItsStages() {
+    void theV1FormulaIsContinuous() {
         cluster.settings(cluster.settings().with(Setting.REGION_SCORE_FORMULA_VERSION, "v1"));
         double mib = 1L << 20;
         double last = 0;

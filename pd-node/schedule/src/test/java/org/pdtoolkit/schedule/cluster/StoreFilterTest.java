@@ -89,7 +89,10 @@ class StoreFilterTest {
         }
     }
 
-    /** Leader and region, source and target. An empty cell: the store passes. */
+    /**
+     * The columns are the leader and region roles, as source and as target. An empty cell means
+     * that the store passes.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -115,7 +118,7 @@ class StoreFilterTest {
             -  | 65 pending   |              |              |          | Pending      |
             -  | no leaders   |              | RejectLeader |          |              |
             """)
-    void aStateKeepsAStoreFromSomeRoles(
+    void eachStateExcludesAStoreFromSomeRoles(
             String id,
             String states,
             String leaderSource,
@@ -141,7 +144,7 @@ class StoreFilterTest {
     }
 
     @Test
-    void l1WhatPassesByItselfIsNoLastingReason() {
+    void l1ThePermanentCheckIgnoresTemporaryStates() {
         apply("silent 5m");
         apply("no leaders");
         assertNull(StoreFilter.checkLasting(cluster, store, Role.REGION_TARGET));
@@ -151,7 +154,7 @@ class StoreFilterTest {
     }
 
     @Test
-    void aPauseEndsWhenTheLastLetsGo() {
+    void aPauseEndsAfterTheLastResume() {
         store.pauseLeaderIn();
         store.pauseLeaderIn();
         store.resumeLeaderIn();

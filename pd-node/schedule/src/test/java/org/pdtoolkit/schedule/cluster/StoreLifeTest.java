@@ -25,7 +25,7 @@ class StoreLifeTest {
     private final Cluster cluster = Fixture.cluster();
     private final StoreLife life = new StoreLife(cluster);
 
-    /** Regions of one MiB each, from {@code from} until {@code until}. */
+    /** Adds the regions {@code [from, until)}, each of 1 MiB. */
     private void regions(int from, int until, String peers) {
         for (int i = from; i < until; i++) {
             KeySpan keys = new KeySpan(Bytes.ofLong(i), Bytes.ofLong(i + 1));
@@ -50,7 +50,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void theFirstLookComesATickAfterTheClusterBegan() {
+    void theFirstCheckIsDueAfterOneInterval() {
         cluster.now(cluster.now() + StoreLife.TICK_MILLIS - 1);
         assertFalse(life.due());
         cluster.now(cluster.now() + 1);
@@ -60,7 +60,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void p2AStoreThatIsRemovedSaysHowLongItWillTake() {
+    void p2EstimatesTheRemainingTimeOfARemoval() {
         store(1, NodeState.REMOVING);
         store(2, NodeState.SERVING);
         regions(0, 100, "{1*}");
@@ -141,7 +141,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void aRangeWithRulesOfItsOwnCountsOnlyWhereTheyAllow() {
+    void aRangeCountsOnlyForStoresThatMatchItsRules() {
         store(1, NodeState.SERVING);
         store(2, NodeState.SERVING);
         store(3, NodeState.SERVING);
@@ -159,7 +159,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void aRemovedStoreIsForgottenAfterAMonth() {
+    void aTombstoneIsDeletedAfterThirtyDays() {
         store(1, NodeState.REMOVED);
         assertEquals(List.of(), tick(true));
         cluster.now(cluster.now() + 30L * 24 * 3_600_000);
@@ -167,7 +167,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void aNewLeaderGoesOnCountingFromTheLastHeartbeatThatTheOldOneHeard() {
+    void aNewLeaderCountsFromThePersistedLastHeartbeat() {
         Store store = new Store(StoreInfo.of(1, "store1", Map.of()).in(NodeState.REMOVED));
         cluster.stores().put(store);
         assertEquals(List.of(), tick(true), "nobody knows when it was heard last");

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.store.Store;
 
 class StoreShareTest {
-    /** Each store is written as where it stands, from the widest place to the smallest. */
+    /** Each store is written as its location labels, highest level first. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -25,18 +25,18 @@ class StoreShareTest {
             # a label that is not set
             -  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 2     | 1/3
             -  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 1     | 1/9
-            # two wide places, five smaller ones, five replicas
+            # two top-level locations, five second-level locations, five replicas
             -  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 7     | 1/10
             -  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 8     | 1/20
-            # the second level has as many places as there are replicas
+            # the second level has as many locations as there are replicas
             -  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 1     | 1/6
             -  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 3     | 1/3
-            # only the first level is wide enough
+            # only the first label level is used
             -  | 1.1 1.2 2.3 2.4                                      | 3     | 1     | 1/4
-            # nobody says where a store stands
+            # all stores share one location
             -  | 1 1 1 1                                              | 3     | 1     | 1/4
             """)
-    void placesShareEqually(String id, String stores, int count, int store, String weight) {
+    void locationsGetEqualShares(String id, String stores, int count, int store, String weight) {
         Cluster cluster = Fixture.cluster();
         List<String> labels = List.of("dc", "zone", "host");
         List<Store> all = new ArrayList<>();

@@ -17,7 +17,10 @@ import org.pdtoolkit.schedule.region.Region;
 class HazardsTest {
     private final Cluster cluster = Fixture.cluster();
 
-    /** {@code +2} gives store 2 a voter, {@code -2} a learner, {@code x2} nothing. */
+    /**
+     * Parses changes: {@code +2} makes the peer on store 2 a voter, {@code -2} makes it a learner,
+     * and {@code x2} removes it.
+     */
     private static Command.Action changes(String text) {
         List<PeerChange> changes = new ArrayList<>();
         for (String change : text.split(" ")) {
@@ -54,7 +57,7 @@ class HazardsTest {
                     {1*,2,3,4L}   | +4 -1   | 3          | -
                     {1D*,2,3,4I}  | LEAVE   | 3          | LOSES_LEADER
                     {1D,2*,3,4I}  | LEAVE   | 3          | -
-                    # the one left cannot write without the one that is down
+                    # the remaining voter cannot commit without the down voter
                     {1*,2,3d}     | x2      | 2          | LOSES_QUORUM
                     {1*,2,3p}     | -2      | 2          | LOSES_QUORUM
                     {1*,2,3d}     | x3      | 2          | -
@@ -63,18 +66,17 @@ class HazardsTest {
                     {1*,2,3d,4L}  | +4 -3   | 3          | -
                     # no quorum before: nothing to lose
                     {1*,2d,3d}    | x2      | 2          | -
-                    # store 9 does not answer
+                    # store 9 is unreachable
                     {1*,2,9}      | x2      | 2          | LOSES_QUORUM
                     """)
-    void aCommandIsLookedAtBeforeItIsSent(
-            String peers, String changes, int votersMin, Hazards.Hazard hazard) {
+    void detectsUnsafeCommands(String peers, String changes, int votersMin, Hazards.Hazard hazard) {
         Fixture.stores(cluster, 5);
         assertEquals(
                 hazard, Hazards.of(cluster, Fixture.region(1, peers), changes(changes), votersMin));
     }
 
     @Test
-    void withoutAnOperatorThePlacementRulesSayHowManyVotersAreLeft() {
+    void withoutAnOperatorPlacementRulesSetTheMinimumVoters() {
         Fixture.stores(cluster, 5);
         Region three = Fixture.region(1, "{1*,2,3}");
         Region four = Fixture.region(1, "{1*,2,3,4}");

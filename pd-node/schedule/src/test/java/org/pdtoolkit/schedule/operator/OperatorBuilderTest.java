@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.NodeState;
 
 class OperatorBuilderTest {
-    /** FOR: the kinds region (R) and leader (L). */
+    /** The FOR column lists the operator's kinds: region (R) and leader (L). */
     private static final String WANTED =
             """
             ID  | MODE | REGION     | WANTED | FOR | STEPS
@@ -97,7 +97,7 @@ class OperatorBuilderTest {
         return OperatorBuilder.of(cluster, region(peers), "test");
     }
 
-    /** What is wanted: all peers, the leader first. */
+    /** Builds an operator. {@code wanted} lists all target peers, with the leader first. */
     private Operator build(String peers, String wanted) {
         Region target = region(wanted);
         Map<Long, Peer> byStore = new TreeMap<>();
@@ -107,7 +107,7 @@ class OperatorBuilderTest {
 
     @ParameterizedTest
     @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = WANTED)
-    void stepsLeadFromThePeersThereAreToThoseWanted(
+    void buildsStepsFromCurrentToTargetPeers(
             String id, String mode, String peers, String wanted, String kinds, String steps) {
         set(Setting.ENABLE_JOINT_CONSENSUS, mode.equals("JC"));
         Operator operator = build(peers, wanted);
@@ -117,7 +117,7 @@ class OperatorBuilderTest {
     }
 
     @Test
-    void storesBeforeFiveKnowNoJointState() {
+    void versionsBeforeFiveUseNoJointConsensus() {
         set(Setting.CLUSTER_VERSION, "4.0.16");
         assertEquals("AL2 PL2 TL1>2 RP1", StepNotation.of(build("{1*}", "2")));
         set(Setting.CLUSTER_VERSION, "5.0.0-rc.1");
@@ -127,7 +127,7 @@ class OperatorBuilderTest {
     }
 
     @Test
-    void whatCannotBeIsRefused() {
+    void rejectsInvalidChanges() {
         Peer ten = Peer.voter(0, 10);
         refused("B1", "no operator step", () -> build("{1*,2}", "1,2"));
         refused("B2", "not allowed", () -> build("{1*}", "10"));
@@ -155,7 +155,7 @@ class OperatorBuilderTest {
     }
 
     @Test
-    void placementRulesSayWhoMayLead() {
+    void placementRulesRestrictTheLeader() {
         LabelConstraint inZone2 = LabelConstraint.in("zone", "z2");
         LabelConstraint inZone1 = LabelConstraint.in("zone", "z1");
         Rule leader = Rule.of("pd", "default", Rule.Role.LEADER, 1).on(inZone2);
@@ -186,7 +186,7 @@ class OperatorBuilderTest {
     }
 
     @Test
-    void anEvictionNamesAllThatMayTakeOver() {
+    void anEvictionListsAllEligibleTargets() {
         Region region = region("{1*,2,3L,4p,5}");
         Operator operator =
                 Orders.transferLeader(cluster, region, "test", 5, List.of(5L, 4L, 3L, 2L));
@@ -303,7 +303,7 @@ class OperatorBuilderTest {
     }
 
     @Test
-    void theTextIsThatOfPd() {
+    void formatsOperatorsLikePd() {
         Operator operator =
                 builder("{1*,2,3}").remove(1).add(Peer.voter(0, 4)).kinds(Kind.ADMIN).build();
         assertEquals(

@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Random regions on the way to random peers, while stores play their part well or badly. */
+/** Moves random regions to random target peers, with both reliable and faulty stores. */
 @Tag("slow")
 class OperatorPropertyTest {
     private static final int STORES = 7;
@@ -32,7 +32,7 @@ class OperatorPropertyTest {
 
     private record Sent(long at, Command command) {}
 
-    /** One region and its operator, from one seed. */
+    /** One region and its operator, generated from one seed. */
     private static final class Run {
         private final SplittableRandom random;
         private final boolean disturbed;
@@ -68,7 +68,7 @@ class OperatorPropertyTest {
             }
         }
 
-        /** In the notation of {@link Fixture}; the first is a voter that answers. */
+        /** Returns random peers in {@link Fixture} notation. The first is a reachable voter. */
         private String anyPeers(boolean leader) {
             List<Long> stores = new ArrayList<>();
             for (long id = 1; id <= STORES; id++) {
@@ -204,7 +204,7 @@ class OperatorPropertyTest {
         assertTrue(finished > 700, "finished " + finished);
     }
 
-    /** Null when there is nothing to do or no peer may lead. */
+    /** Returns null if there is nothing to change or no peer may be the leader. */
     private static Operator build(Run run, Map<Long, Peer> wanted) {
         try {
             return OperatorBuilder.of(run.cluster, run.known, "test").peers(wanted).build();

@@ -45,7 +45,7 @@ class OperatorsTest {
         cluster.settings(cluster.settings().with(setting, value));
     }
 
-    /** A region of its own keys. */
+    /** Creates a region with a key range that overlaps no other region. */
     private Region region(long id, String peers) {
         String start = String.format("k%03d", id);
         Region region = Fixture.region(id, start, String.format("k%03d", id + 1), peers);
@@ -109,7 +109,7 @@ class OperatorsTest {
     }
 
     @Test
-    void whatHasNotStartedAfterThreeSecondsNeverWill() {
+    void anUnstartedOperatorExpiresAfterThreeSeconds() {
         Operator operator = operator(region(1, "{1*,2}"), "x", remove(2));
         pass(Operator.EXPIRE_MILLIS);
         assertFalse(operators.add(operator), "C2");
@@ -130,7 +130,7 @@ class OperatorsTest {
     }
 
     @Test
-    void aStoreTakesInAsManyPeersAsItsLimitAllows() {
+    void enforcesTheAddPeerLimit() {
         for (long id = 1; id <= 6; id++) {
             Operator operator = operator(region(id, "{1*}"), "x", add(2));
             assertEquals(id <= 5, operators.add(operator), "C4: " + id);
@@ -141,7 +141,7 @@ class OperatorsTest {
     }
 
     @Test
-    void noLimitIsNoRefusal() {
+    void anUnlimitedStoreRejectsNothing() {
         cluster.limits().rate(2, Change.ADD_PEER, 0);
         for (long id = 1; id <= 100; id++) {
             assertTrue(operators.add(operator(region(id, "{1*}"), "x", add(2))), "C12");
@@ -149,7 +149,7 @@ class OperatorsTest {
     }
 
     @Test
-    void limitsOfVersionOneFillWithTime() {
+    void storeLimitV1RefillsOverTime() {
         set(Setting.DEFAULT_ADD_PEER_LIMIT, 15.0);
         boolean[] expected = {true, false, true};
         long[] wait = {0, 1_000, 3_000};
@@ -162,7 +162,7 @@ class OperatorsTest {
     }
 
     @Test
-    void limitsOfVersionTwoGiveSnapshotsBack() {
+    void storeLimitV2ReleasesSnapshotCosts() {
         set(Setting.STORE_LIMIT_VERSION, "v2");
         Region first = region(1, "{1*}").toBuilder().flow(RegionFlow.ofSize(100, 1)).build();
         cluster.regions().put(first);
@@ -176,7 +176,7 @@ class OperatorsTest {
     }
 
     @Test
-    void everyStepIsToldOnceItsTurnHasCome() {
+    void sendsEachStepWhenItBecomesCurrent() {
         Region region = region(1, "{1*,2}");
         Operator operator =
                 operator(
@@ -205,7 +205,7 @@ class OperatorsTest {
     }
 
     @Test
-    void aRegionThatChangedOtherwiseEndsItsOperator() {
+    void anUnexpectedRegionChangeCancelsTheOperator() {
         Region region = region(1, "{1*,2}");
         Operator operator = operator(region, "x", lead(1, 2), remove(1));
         operators.add(operator);
@@ -269,7 +269,7 @@ class OperatorsTest {
     }
 
     @Test
-    void oneSourceFillsTheWaitingQueueOnlySoFar() {
+    void limitsWaitingOperatorsPerDescription() {
         assertEquals(5, offerEvictions(1, 100), "C11");
         set(Setting.SCHEDULER_MAX_WAITING_OPERATOR, 100L);
         assertEquals(100, offerEvictions(101, 100), "C11");
@@ -286,7 +286,7 @@ class OperatorsTest {
     }
 
     @Test
-    void influenceStaysAsItWasFirstCounted() {
+    void totalInfluenceIsComputedOnce() {
         Operator operator = operator(region(1, "{1*,2}"), "x", remove(2));
         StoreInfluence first = operator.influence(cluster.regions().get(1)).on(2);
         assertEquals(-10, first.regionMib(), "C16");
@@ -295,7 +295,7 @@ class OperatorsTest {
     }
 
     @Test
-    void influenceIsThatOfTheStepsAhead() {
+    void runningInfluenceCoversUnfinishedSteps() {
         Region region = region(1, "{1*,2}");
         Operator operator = operator(region, "x", add(3), remove(2));
         operators.add(operator);
@@ -312,7 +312,7 @@ class OperatorsTest {
     }
 
     @Test
-    void whatIsDoneCountsUntilTheStoreTellsItsLoadAgain() {
+    void finishedInfluenceCountsUntilTheNextStoreHeartbeat() {
         for (long id = 1; id <= 2; id++) {
             Region region = region(id, "{1*,2}");
             operators.add(operator(region, "x", remove(2)));
@@ -325,7 +325,7 @@ class OperatorsTest {
     }
 
     @Test
-    void whatHasJustBeenSentIsNotSentAgain() {
+    void aRecentCommandIsNotResent() {
         Region region = region(1, "{1*,2,3}");
         operators.add(operator(region, "x", remove(3), remove(2)));
         pass(4_900);
@@ -353,7 +353,7 @@ class OperatorsTest {
     }
 
     @Test
-    void anOperatorEndsWhenItsTimeIsUp() {
+    void anOperatorTimesOut() {
         Operator operator = operator(region(1, "{1*,2}"), "x", lead(1, 2));
         operators.add(operator);
         pass(operator.timeoutMillis() - 1);
@@ -378,9 +378,9 @@ class OperatorsTest {
     }
 
     @Test
-    void aStoreOutOfTouchHoldsNoOperatorUp() {
+    void anUnreachableStoreCancelsTheOperator() {
         Region region = region(1, "{1*,2}");
-        // The store of a later step counts as much as that of the current one.
+        // The store of a later step is checked just like the store of the current step.
         Operator operator = operator(region, "x", lead(1, 2), add(3));
         operators.add(operator);
         long lastHeard = cluster.now();
@@ -396,7 +396,7 @@ class OperatorsTest {
     }
 
     @Test
-    void anOperatorThatPeopleAskedForWaitsForTheStore() {
+    void anAdminOperatorWaitsForAnUnreachableStore() {
         Region region = region(1, "{1*,2}");
         Store silent = cluster.stores().get(3);
         silent.heartbeat(silent.stats(), cluster.now() - 2 * Prospects.UNREACHABLE_MILLIS);
@@ -404,7 +404,10 @@ class OperatorsTest {
         assertEquals(Status.STARTED, operators.get(1).status());
     }
 
-    /** Moves a peer from store 3 to 4; time runs out while the new peer is pending. */
+    /**
+     * Moves a peer from store 3 to store 4, and lets the operator time out while the new peer is
+     * pending.
+     */
     private Region halfMoved() {
         Region region = region(1, "{1*,2,3}");
         Operator move = Orders.movePeer(cluster, region, "replace", 3, Peer.voter(4, 4), REPLICA);
@@ -418,7 +421,7 @@ class OperatorsTest {
     }
 
     @Test
-    void aReplacementGoesOnWithTheCopyThatIsThere() {
+    void aReplacementResumesWithTheExistingLearner() {
         Region half = halfMoved();
         Operator anew = Orders.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
         operators.offer(anew);
@@ -427,7 +430,7 @@ class OperatorsTest {
         assertEquals(List.of(), operators.takeCommands());
         report(half, "{1*,2,3,4L}", 2);
         assertEquals(1, operators.takeCommands().size());
-        // It has had its chance: the next one begins anew.
+        // A replacement is resumed only once, so the next operator starts over.
         operators.cancel(1, CancelReason.ADMIN_STOP);
         Operator third = Orders.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
         operators.offer(third);
@@ -435,7 +438,7 @@ class OperatorsTest {
     }
 
     @Test
-    void aHalfDoneCopyIsRemovedOnlyIfTheOldPeerMayStay() {
+    void aPendingLearnerIsRemovedOnlyIfTheOldPeerMayStay() {
         Region half = halfMoved();
         Operator removal = Orders.removePeer(cluster, half, "remove-orphan-peer", 4);
         operators.offer(removal);

@@ -68,7 +68,7 @@ class StepTest {
     }
 
     @Test
-    void aPeerThatIsThereAndPendingIsWaitedFor() {
+    void waitsForAnExistingPendingPeer() {
         Fixture.stores(cluster, 4);
         Step add = new AddLearner(Peer.learner(4, 4), 1, false);
         Region waiting = Fixture.region(1, "{1*,4Lp}");
@@ -125,7 +125,7 @@ class StepTest {
     }
 
     @Test
-    void singleChangesHaveTheFormThatTheStoresKnow() {
+    void singleChangesUseTheFormatThatStoresSupport() {
         Region region = Fixture.region(1, "{1*,2}");
         Step remove = new RemovePeer(Peer.voter(2, 2), false, false);
         Command.PeerChange change =

@@ -59,7 +59,7 @@ class WaitingOperatorsTest {
     }
 
     @Test
-    void nobodyWaitsForLongerThanThreeSeconds() {
+    void waitingOperatorsExpireAfterThreeSeconds() {
         Operator old = operator(Priority.HIGH, "a", 0);
         Operator young = operator(Priority.HIGH, "a", 1_000);
         waiting.put(List.of(old));

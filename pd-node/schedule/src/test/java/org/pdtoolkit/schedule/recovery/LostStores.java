@@ -12,16 +12,16 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Stores that do what their plans say, as TiKV does: a forced leader brings the others up to date,
- * and a region with most of its voters works by itself.
+ * Fake stores that execute recovery plans as TiKV does: a force leader brings the other peers up to
+ * date, and a region with a quorum works without help.
  */
 final class LostStores {
-    /** By store, then by region. */
+    /** The peers by store id, then by region id. */
     final Map<Long, Map<Long, PeerReport>> peers = new TreeMap<>();
 
     private final Map<Long, Long> steps = new HashMap<>();
 
-    /** Puts a peer on a store, as it knows its region. */
+    /** Adds a peer to a store, with that peer's view of its region. */
     void put(long store, Region region, long term, long index) {
         peers.computeIfAbsent(store, id -> new TreeMap<>())
                 .put(
@@ -33,7 +33,7 @@ final class LostStores {
         peers.remove(store);
     }
 
-    /** One heartbeat of each store. */
+    /** Sends one heartbeat from each store. */
     void heartbeats(UnsafeRecovery recovery) {
         for (long store : List.copyOf(peers.keySet())) {
             Long step = steps.remove(store);
@@ -81,7 +81,10 @@ final class LostStores {
         }
     }
 
-    /** The forced leader has the others follow; a peer that it does not know goes. */
+    /**
+     * Replicates the force leader's state to the other peers, and removes peers that it does not
+     * know.
+     */
     private void lead(long leader, long id, Region region) {
         long term = 1 + peers.get(leader).get(id).term();
         for (Map.Entry<Long, Map<Long, PeerReport>> store : peers.entrySet()) {
@@ -104,7 +107,7 @@ final class LostStores {
                 false);
     }
 
-    /** All peers that are there. */
+    /** Returns all existing peers. */
     Collection<PeerReport> all() {
         return peers.values().stream().flatMap(own -> own.values().stream()).toList();
     }

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 class SurvivorsTest {
-    /** Stores 4 and 5 are lost. */
+    /** Stores 4 and 5 have failed. */
     private final Survivors survivors = new Survivors(Set.of(4L, 5L), Set.of(1L, 2L, 3L), false);
 
     @ParameterizedTest
@@ -26,7 +26,7 @@ class SurvivorsTest {
             {1*,4,5}            | false  | 4 5
             {1*,4}              | false  | 4
             {1*,2,4,5}          | false  | 4 5
-            # learners do not vote, but go as well
+            # failed learners do not vote, but are listed too
             {1L,2L,4*}          | false  | 4
             {1*,2,3,4L,5L}      | true   |
             # both halves of a joint state need a quorum
@@ -34,7 +34,7 @@ class SurvivorsTest {
             {1*,2D,3D,4I,5I}    | false  | 4 5
             {1*,2,3I,4D}        | true   |
             """)
-    void aRegionElectsWithMoreVotersThereThanLost(String peers, boolean elects, String without) {
+    void aRegionCanElectWithALiveMajority(String peers, boolean elects, String without) {
         Region region = Fixture.region(1, peers);
         assertEquals(elects, survivors.canElect(region));
         assertEquals(without == null ? "" : without, stores(survivors.lostOf(region, List.of())));
@@ -46,7 +46,7 @@ class SurvivorsTest {
 
     @ParameterizedTest
     @CsvSource({"false, ''", "true, 4 6"})
-    void whereNobodyNamesTheLostStoresTheUnknownOnesAre(boolean guess, String lost) {
+    void autoDetectTreatsUnknownStoresAsFailed(boolean guess, String lost) {
         Survivors some = new Survivors(Set.of(4L), Set.of(1L), guess);
         assertEquals(lost, stores(some.lostOf(Fixture.region(1, "{1*,4,6}"), List.of())).trim());
     }

@@ -31,7 +31,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Five stores; 4 and 5 are lost. */
+/** Tests recovery in a cluster of five stores, of which 4 and 5 have failed. */
 class UnsafeRecoveryTest {
     private static final int ROUNDS_MAX = 30;
 
@@ -60,7 +60,7 @@ class UnsafeRecoveryTest {
                 .build();
     }
 
-    /** Gives up stores 4 and 5 and lets the others work until it is over. */
+    /** Declares stores 4 and 5 failed and runs the recovery to its end. */
     private List<String> recover() {
         for (long id = 4; id <= 5; id++) {
             Store store = cluster.stores().get(id);
@@ -80,7 +80,7 @@ class UnsafeRecoveryTest {
         return recovery.show().stream().map(Event::info).toList();
     }
 
-    /** Every key has a region, and every region more voters than it has lost. */
+    /** Asserts that every key has a region and that every region has a live majority. */
     private void everythingServes() {
         Survivors survivors = new Survivors(Set.of(4L, 5L), Set.of(1L, 2L, 3L), false);
         Map<Bytes, Region> byStart = new TreeMap<>();
@@ -101,7 +101,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void aRegionThatLostMostVotersGoesOnWithoutThem() {
+    void recoversARegionThatLostMostVoters() {
         Region region = region(1, "", "", 3, 1, 4, 5);
         stores.put(1, region, 6, 20);
         cluster.regions().put(region);
@@ -131,7 +131,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void keysWhoseRegionIsGoneGetAnEmptyOne() {
+    void createsEmptyRegionsForLostRanges() {
         stores.put(1, region(1, "", "b", 3, 1, 2, 4), 6, 20);
         stores.put(2, region(1, "", "b", 3, 1, 2, 4), 6, 20);
         stores.put(3, region(3, "c", "", 3, 1, 3, 2), 6, 20);
@@ -143,7 +143,7 @@ class UnsafeRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void whateverIsLeftServesAgain(int seed) {
+    void recoversFromRandomFailures(int seed) {
         Random chance = new Random(seed);
         int splits = 1 + chance.nextInt(10);
         for (int i = 0; i < splits; i++) {
@@ -156,7 +156,7 @@ class UnsafeRecoveryTest {
             Region left = region(2 * i + 1, from, middle, 5, three);
             Region right = region(2 * i + 2, middle, until, 5, three);
             for (long store : three) {
-                // Some have not heard of the split yet.
+                // Some peers have not applied the split yet.
                 if (chance.nextInt(4) == 0) {
                     stores.put(store, region(left.id(), from, until, 4, three), 6, 10);
                 } else {
@@ -173,7 +173,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void peopleSeeWhoIsWaitedFor() {
+    void showListsTheStoresThatHaveNotReported() {
         assertEquals(List.of(), recovery.show());
         recovery.start(request(5L), 1_000);
         assertNotNull(recovery.heard(1, 0, null));
@@ -192,7 +192,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void anAbortedOneEndsWhenTheStoresHaveSaidSo() {
+    void anAbortedRecoveryEndsAfterAllStoresReport() {
         assertThrows(RecoveryRefused.class, recovery::abort);
         stores.put(1, region(1, "", "", 3, 1, 4, 5), 6, 20);
         recovery.start(request(2L, 3L, 4L, 5L), 1_000);
@@ -210,7 +210,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void aLostStoreThatComesBackEndsIt() {
+    void aHeartbeatFromAFailedStoreFailsTheRecovery() {
         recovery.start(request(5L), 1_000);
         assertNotNull(recovery.heard(1, 0, null));
         recovery.heard(5, 0, null);
@@ -221,7 +221,7 @@ class UnsafeRecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"0, NO_STORE", "9, STORE_UNKNOWN", "1, STORE_CONNECTED"})
-    void aRequestThatDoesNotFitIsRefused(long store, RecoveryRefused.Problem problem) {
+    void rejectsInvalidRequests(long store, RecoveryRefused.Problem problem) {
         Request wanted = store == 0 ? request() : request(store);
         var refused = assertThrows(RecoveryRefused.class, () -> recovery.check(wanted));
         assertEquals(problem, refused.problem());
@@ -229,7 +229,7 @@ class UnsafeRecoveryTest {
     }
 
     @Test
-    void itWaitsForIdsOfNewRegions() {
+    void waitsForIdsOfNewRegions() {
         Cluster poor = new Cluster(new ScarceIds(), new java.util.SplittableRandom(1));
         Fixture.stores(poor, 1);
         UnsafeRecovery waiting = new UnsafeRecovery(poor);
@@ -244,7 +244,7 @@ class UnsafeRecoveryTest {
         assertEquals(KeySpan.ALL, next.creations().get(0).span());
     }
 
-    /** Has an id every other time. */
+    /** Returns an id only on every second call. */
     private static final class ScarceIds implements org.pdtoolkit.schedule.cluster.PeerIds {
         private long asked;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 
 class KeySpanTest {
-    /** {@code b-d}; without a text there is no end or no start. */
+    /** Parses a range such as {@code b-d}. An omitted key leaves that side unbounded. */
     private static KeySpan span(String text) {
         String[] keys = text.split("-", -1);
         return new KeySpan(Bytes.utf8(keys[0]), Bytes.utf8(keys[1]));
@@ -26,7 +26,7 @@ class KeySpanTest {
         "-, b-c, -b c-",
         "-, -, ''"
     })
-    void whatIsLeftOfASpanWithoutAnother(String span, String without, String left) {
+    void subtractsOneSpanFromAnother(String span, String without, String left) {
         String found =
                 span(span).minus(span(without)).stream()
                         .map(piece -> piece.start().toUtf8() + "-" + piece.end().toUtf8())

@@ -7,9 +7,9 @@ import java.util.SplittableRandom;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Prints what a region costs in heap and how many heartbeats a second one thread takes in.
+ * Prints the heap usage per region and the heartbeats per second that one thread processes.
  *
- * <p>Arguments: the number of regions, and of heartbeats between two snapshots.
+ * <p>Arguments: the number of regions, and the number of heartbeats between two snapshots.
  */
 public final class RegionIndexBench {
     private static final int STORES = 100;
@@ -32,7 +32,7 @@ public final class RegionIndexBench {
         new RegionIndexBench(regions, perSnapshot).run();
     }
 
-    /** 27 bytes, as TiKV encodes the start of a table's rows. */
+    /** Returns a 27-byte key, like the encoded start key of a table's rows. */
     private static Bytes key(int number) {
         byte[] key = new byte[27];
         key[0] = 't';
@@ -42,7 +42,10 @@ public final class RegionIndexBench {
         return Bytes.wrap(key);
     }
 
-    /** A heartbeat shares nothing with the one before. Every region has another flow. */
+    /**
+     * Creates a heartbeat that shares no objects with the previous one. Each region has a different
+     * flow.
+     */
     private Region report(int number) {
         long id = 1_000 + 4L * number;
         List<Peer> peers =
@@ -65,7 +68,9 @@ public final class RegionIndexBench {
                 .build();
     }
 
-    /** Of this thread, so that a busy machine does not count. */
+    /**
+     * Returns this thread's CPU time, so that other load on the machine does not affect the result.
+     */
     private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }

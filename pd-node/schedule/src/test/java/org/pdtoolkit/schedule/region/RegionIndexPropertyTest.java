@@ -18,14 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 
-/** Thousands of reports by chance, beside an index that is too simple to be wrong. */
+/**
+ * Applies thousands of random heartbeats and compares the index with a naive reference
+ * implementation.
+ */
 class RegionIndexPropertyTest {
     private static final int STORES = 6;
 
     private final RegionIndex index = new RegionIndex();
     private final SlowIndex slow = new SlowIndex();
 
-    /** Reported in an earlier leadership, if at all. A region is equal to itself only. */
+    /** The regions without a heartbeat in the current leadership, compared by identity. */
     private final Set<Region> forgotten = new HashSet<>();
 
     private boolean reported(Region region) {
@@ -36,7 +39,7 @@ class RegionIndexPropertyTest {
         return number == 0 ? Bytes.EMPTY : Bytes.utf8(String.format("%04d", number));
     }
 
-    /** A region of any keys, epoch, peers and size. */
+    /** Returns a region with a random key range, epoch, peers and size. */
     private static Region any(SplittableRandom chance, int ids, int keys) {
         int start = chance.nextInt(keys);
         int end = start + 1 + chance.nextInt(chance.nextInt(20) == 0 ? keys : 1 + keys / 20);
@@ -119,10 +122,10 @@ class RegionIndexPropertyTest {
         }
     }
 
-    /** Few keys make many overlaps, many keys make deep trees. */
+    /** Few keys cause many overlaps, and many keys cause deep trees. */
     @ParameterizedTest
     @ValueSource(ints = {8, 100, 5_000})
-    void everyAnswerIsThatOfTheSlowIndex(int keys) {
+    void everyQueryMatchesTheReferenceIndex(int keys) {
         SplittableRandom chance = new SplittableRandom(keys);
         int ids = Math.max(8, keys / 2);
         List<RegionReads> snapshots = new ArrayList<>();
@@ -155,7 +158,7 @@ class RegionIndexPropertyTest {
     }
 
     @Test
-    void whatIsEmptyAgainHoldsNothing() {
+    void removingAllRegionsLeavesAnEmptyIndex() {
         SplittableRandom chance = new SplittableRandom(7);
         for (int i = 0; i < 3_000; i++) {
             index.put(any(chance, 3_000, 9_000));
@@ -174,7 +177,9 @@ class RegionIndexPropertyTest {
         }
     }
 
-    /** The writer splits and merges; whatever it hands over covers all keys without a hole. */
+    /**
+     * The writer splits and merges regions. Every snapshot that it publishes must cover all keys.
+     */
     @Test
     void aReaderNeverSeesAHalfDoneChange() {
         SplittableRandom chance = new SplittableRandom(3);

@@ -44,7 +44,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void aNewLeadershipHasHeardNothingYet() {
+    void aNewLeadershipStartsWithNoReportedRegions() {
         Region first = region(1, "", "m", 1, 1).toBuilder().reported(true).build();
         Region second = region(2, "m", "", 1, 1).toBuilder().reported(true).build();
         index.put(first);
@@ -67,7 +67,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void aSplitRegionTakesThePlaceOfTheWholeOne() {
+    void aSplitRegionReplacesTheOriginal() {
         index.put(region(1, "", "", 1, 1));
         index.put(region(1, "m", "", 2, 1));
         assertNull(index.at(Bytes.utf8("a")));
@@ -76,7 +76,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void whatWasReportedBeforeASplitIsOutOfDate() {
+    void aHeartbeatFromBeforeASplitIsStale() {
         index.put(region(2, "", "m", 2, 1));
         assertEquals(2, index.newerThan(region(1, "", "", 1, 5)).id());
         assertNull(index.newerThan(region(1, "", "", 2, 1)));
@@ -100,12 +100,12 @@ class RegionIndexTest {
             5       | 3        | 7    | false
             5       | 3        | 8    | false
             5       | 3        | 6    | true
-            # its store does not report terms
+            # the store does not report terms
             5       | 3        | 0    | false
             4       | 3        | 9    | true
             5       | 2        | 9    | true
             6       | 2        | 9    | true
-            # made anew by unsafe recovery
+            # recreated by unsafe recovery
             1       | 1        | 1    | false
             """)
     void aReportIsComparedWithTheKnownRegion(
@@ -123,7 +123,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void aSizeThatIsNotMeasuredYetIsTheKnownOne() {
+    void anUnmeasuredSizeKeepsTheCachedSize() {
         assertEquals(1, index.complete(report(1, 1, 1, 0)).flow().sizeMib(), "nothing is known");
         index.put(report(1, 1, 1, 20));
         RegionFlow flow = index.complete(report(1, 1, 1, 0)).flow();
@@ -138,9 +138,8 @@ class RegionIndexTest {
         return LongStream.of(bytes).mapToObj(RegionFlow::mib).toList();
     }
 
-    /** So a lower term is taken after a higher one that came with nothing else. */
     @Test
-    void onlyOtherSizeOrLoadOfARegionThatHasReportedIsRoutine() {
+    void onlySizeOrLoadChangesOfAReportedRegionAreRoutine() {
         Region known = report(5, 3, 7, 10).toBuilder().reported(true).build();
         assertFalse(index.isRoutine(known));
         index.put(known);
@@ -155,7 +154,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void aNewTermAloneIsNoNews() {
+    void aNewTermAloneNeedsNoUpdate() {
         Region known = report(5, 3, 7, 10);
         assertTrue(index.isNews(known, 1_000));
         index.put(known);
@@ -208,7 +207,7 @@ class RegionIndexTest {
     }
 
     @Test
-    void aWalkInPartsShowsEveryRegionOnce() {
+    void aPagedScanVisitsEveryRegionOnce() {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 2_000; i++) {
             long id = i % 2 == 0 ? i + 1 : random.nextLong();
@@ -222,7 +221,7 @@ class RegionIndexTest {
             List<Region> part = index.part(last, 1 + random.nextInt(90));
             walked.addAll(part);
             last = part.get(part.size() - 1);
-            // The walk goes on from there even if that region is gone.
+            // The scan continues after that region even if it has been removed.
             index.remove(last.id());
         }
         assertEquals(all, walked);

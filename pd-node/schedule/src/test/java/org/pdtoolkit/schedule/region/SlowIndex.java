@@ -7,7 +7,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 
 /**
- * What {@link RegionIndex} is compared with: one sorted list, and each answer by looking at all.
+ * The reference implementation of {@link RegionIndex}: a sorted list that is scanned for every
+ * query.
  */
 final class SlowIndex {
     private final List<Region> regions = new ArrayList<>();

@@ -15,7 +15,7 @@ class TableKeyTest {
         return Bytes.wrap(HexFormat.of().parseHex(text));
     }
 
-    /** The examples of the MyRocks page that describes this encoding. */
+    /** The examples come from the MyRocks page that describes this encoding. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -45,7 +45,7 @@ class TableKeyTest {
             7480000000000000055f698000000000000002   | ''       | 5     | true
             7800000174800000000000000a               | 78000001 | 10    | false
             """)
-    void aKeySaysItsTable(String raw, String keyspace, long table, boolean index) {
+    void parsesTheTableOfAKey(String raw, String keyspace, long table, boolean index) {
         Bytes encoded = EncodedKey.encode(hex(raw));
         TableKey key = TableKey.of(encoded);
         assertEquals(hex(keyspace), key.keyspace());

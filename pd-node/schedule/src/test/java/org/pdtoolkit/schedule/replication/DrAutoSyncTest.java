@@ -32,7 +32,10 @@ class DrAutoSyncTest {
         return String.join(" ", ids.stream().map(String::valueOf).toList());
     }
 
-    /** The last two columns: which stores know of the state, and what else holds. */
+    /**
+     * The last two columns list the stores that have acknowledged the state, and the other
+     * conditions that hold.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -42,7 +45,7 @@ class DrAutoSyncTest {
                     STATE        | NEXT             | STORES | UP    | KNOW  | HOLDS
                     SYNC         | ''               | ''     | 1 2 3 | ''    | both majority
                     SYNC         | ASYNC_WAIT 1 2 3 | ''     | 1 2 3 | ''    | majority
-                    # The primary place could not go on alone.
+                    # The primary zone could not continue alone.
                     SYNC         | ''               | ''     | 1     | ''    | ''
                     ASYNC_WAIT   | ''               | 1 2 3  | 1 2 3 | 1 2   | majority
                     ASYNC_WAIT   | ASYNC 1 2 3      | 1 2 3  | 1 2 3 | 1 2 3 | majority
@@ -57,7 +60,7 @@ class DrAutoSyncTest {
                     SYNC_RECOVER | ASYNC 1 2 3      | ''     | 1 2 3 | ''    | majority recovered
                     SYNC_RECOVER | ''               | ''     | 1     | ''    | ''
                     """)
-    void eachStateIsLeftForOneReason(
+    void followsTheStateTransitionTable(
             DrState state, String next, String stores, String up, String know, String holds) {
         List<String> facts = List.of(holds.split(" "));
         long since = NOW - PLACES.waitRecoverMillis() - (facts.contains("old") ? 1 : 0);
@@ -77,7 +80,7 @@ class DrAutoSyncTest {
         assertEquals(next, move);
     }
 
-    /** Three voters in z1, two in z2, a store for each; some of them down. */
+    /** Uses three voters in z1 and two in z2, each on its own store, with some stores down. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -92,7 +95,7 @@ class DrAutoSyncTest {
                     1 4 5 | false | false    | 2 3
                     1 2 3 | false | false    | ''
                     """)
-    void storesAndRulesTellWhatThePlacesCanDo(
+    void derivesZoneAvailabilityFromStoresAndRules(
             String down, boolean both, boolean majority, String up) {
         Cluster cluster = Fixture.cluster();
         for (long id = 1; id <= 5; id++) {
@@ -115,7 +118,7 @@ class DrAutoSyncTest {
     }
 
     @Test
-    void regionsAreCountedFromTheFrontAndEstimatedBehind() {
+    void countsTheSyncedPrefixAndEstimatesTheRest() {
         Cluster cluster = Fixture.cluster();
         cluster.regions().put(Fixture.region(1, "", "b", "{1*}"));
         cluster.regions().put(Fixture.region(2, "b", "c", "{1*}"));
@@ -141,7 +144,7 @@ class DrAutoSyncTest {
     }
 
     @Test
-    void whatIsUnknownIsNotRecovered() {
+    void unknownRangesDoNotCountAsRecovered() {
         Cluster cluster = Fixture.cluster();
         DrRecovery recovery = new DrRecovery(7);
         assertFalse(recovery.look(cluster.regions()));

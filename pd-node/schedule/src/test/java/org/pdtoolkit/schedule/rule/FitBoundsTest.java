@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
-/** What is done for every region takes a bounded number of steps, whatever the rules say. */
+/** Checks that the work per region is bounded for any set of rules. */
 class FitBoundsTest {
     private final Cluster cluster = Places.cluster();
 
@@ -33,7 +33,7 @@ class FitBoundsTest {
 
     @ParameterizedTest
     @CsvSource({
-        // rules, count of each, location labels, peers
+        // Columns: rules, count per rule, location labels, peers.
         "1024, 1, 0, 3",
         "1024, 1, 128, 62",
         "1024, 2, 128, 44",

@@ -38,7 +38,7 @@ class FitSearchTest {
         List<String> texts = new ArrayList<>();
         List<Store> left = new ArrayList<>(stores);
         for (int i = 0; i < peers; i++) {
-            // Few zones and racks, so that places are shared.
+            // Use few zones and racks, so that stores share locations.
             Store store = left.remove(random.nextInt(Math.min(left.size(), 260)));
             String marks = List.of("", "", "", "L", "d", "p").get(random.nextInt(6));
             texts.add(store.id() + (i == 0 ? "*" : marks));
@@ -47,7 +47,7 @@ class FitSearchTest {
     }
 
     @Test
-    void theAnswerIsThatOfTryingEverySubset() {
+    void theResultMatchesBruteForce() {
         SplittableRandom random = new SplittableRandom(20);
         for (int round = 0; round < 3_000; round++) {
             Region region = anyRegion(random, 1 + random.nextInt(9));
@@ -65,7 +65,7 @@ class FitSearchTest {
     }
 
     @Test
-    void dozensOfSurplusPeersAreNoTrouble() {
+    void handlesDozensOfSurplusPeers() {
         SplittableRandom random = new SplittableRandom(21);
         List<Rule> rules = RuleNotation.of("5 /zone,rack,host; 2 learner /zone; 7 /host");
         assertTimeoutPreemptively(
@@ -85,7 +85,7 @@ class FitSearchTest {
                 });
     }
 
-    /** How many zones thes of a region could cover with engines that any rule takes. */
+    /** Returns the number of distinct zones among the region's voters, excluding TiFlash stores. */
     private int zones(Region region) {
         return (int)
                 region.peers().stream()
@@ -97,7 +97,10 @@ class FitSearchTest {
                         .count();
     }
 
-    /** The slow and obvious twin: every subset for every rule, compared rule by rule. */
+    /**
+     * The brute-force reference implementation: tries every subset for every rule, and compares
+     * rule by rule.
+     */
     private final class EverySubset {
         private final Region region;
         private final List<Rule> rules;

@@ -57,7 +57,7 @@ class InputTest {
                     constraint | engine in tiflash | witness can't combine with tiflash
                     constraint | zone in b | rule 'r' from rule group 'g' can not match any store
                     """)
-    void aRuleIsRefusedWithPdsWords(String field, String value, String text) {
+    void rejectsARuleWithPdsMessage(String field, String value, String text) {
         Fixture.store(cluster, 1, Map.of("zone", "a"));
         RuleRefused refused =
                 assertThrows(
@@ -122,7 +122,7 @@ class InputTest {
         "r, k, v, '', x, invalid rule type: x",
         "r, k, v, '', key-range, no key ranges"
     })
-    void aLabelRuleIsRefusedWithPdsWords(
+    void rejectsALabelRuleWithPdsMessage(
             String id, String key, String value, String ttl, String type, String text) {
         LabelInput input =
                 new LabelInput(
@@ -146,14 +146,14 @@ class InputTest {
         "1h-5s, time: unknown unit \"h-\" in duration \"1h-5s\"",
         "3000000h, time: invalid duration \"3000000h\""
     })
-    void aTimeIsRefusedWithGosWords(String ttl, String text) {
+    void rejectsATtlWithGosMessage(String ttl, String text) {
         IllegalArgumentException refused =
                 assertThrows(IllegalArgumentException.class, () -> GoTime.durationMillis(ttl));
         assertEquals(text, refused.getMessage());
     }
 
     @Test
-    void aLabelHoldsForItsTime() {
+    void aLabelIsValidForItsTtl() {
         LabelInput.Label brief = new LabelInput.Label("k", "v", "1h1m1.5s", "");
         LabelInput.Label begun =
                 new LabelInput.Label("l", "v", "1h", "Mon Jul 15 12:00:05 CST 2024");

@@ -30,13 +30,13 @@ class IsolationTest {
         "L7, z2r1, z1r1 z1r2 z3r3, rack, false",
         "L7, z3r3, z1r1 z1r2 z3r3, rack, true"
     })
-    void aPlaceIsSharedWhenAllLabelsDownToTheLevelAre(
+    void aLocationIsSharedIfAllLabelsDownToTheLevelMatch(
             String id, String candidate, String others, String level, boolean shared) {
         Store store = stores(candidate).get(0);
         assertEquals(shared, Isolation.shared(store, stores(others), LABELS, level));
     }
 
-    /** L8: a store on another host of the same rack is as good as the one before, not better. */
+    /** Rule L8: moving to another host in the same rack does not improve isolation. */
     @Test
     void anotherHostOfTheSameRackIsNoBetter() {
         List<Store> all = stores("z1r1h1 z1r1h2 z1r2h1 z2r1h1");

@@ -6,8 +6,9 @@ import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
 /**
- * 625 stores whose id says where they are: {@code zrhx} is in zone z, rack r and host h. Those with
- * x = 5 are TiFlash; 1111, 2111 and 3111 have the label {@code disk=ssd}.
+ * A fixture of 625 stores whose ids encode their location: store {@code zrhx} is in zone z, rack r
+ * and host h. Stores with x = 5 are TiFlash, and 1111, 2111 and 3111 have the label {@code
+ * disk=ssd}.
  */
 final class Places {
     private Places() {}

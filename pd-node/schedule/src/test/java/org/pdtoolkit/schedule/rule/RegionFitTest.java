@@ -50,9 +50,9 @@ class RegionFitTest {
                     F10 | 1111*,2111,3111,4111 | 3; 3 learner [ssd] | 1111 2111 4111 / 3111 (3111)
                     # Peers that are down or pending come last, whatever their ids are.
                     a  | 1111d,1112p,1113,1114    | 1; 1; 1           | 1113 / 1114 / 1112
-                    # A TiFlash store serves only rules that name its engine.
+                    # A TiFlash store matches only rules that name its engine.
                     b | 1111*,2115L | 2; 1 learner [tiflash] | 1111 / 2115
-                    # A store that PD does not know serves nothing.
+                    # A store that PD does not know matches no rule.
                     c  | 1111*,9999               | 2                 | 1111
                     """)
     void peersServeTheRulesInTheirOrder(String id, String peers, String rules, String served) {
@@ -89,10 +89,10 @@ class RegionFitTest {
                     a   | 1111*,1121,1131 | 1 leader [h1+h2] /host; 2 /host | 1111 | 1121 | true
                     b | 1111*,2111,1115L | 2 /zone; 1 learner [tiflash] /host | 1115 | 2115 | true
                     b | 1111*,2111,1115L | 2 /zone; 1 learner [tiflash] /host | 1115 | 1112 | false
-                    # An orphan has no place to give.
+                    # An orphan peer cannot be replaced.
                     c   | 1111*,1112      | 1                               | 1112 | 1113 | false
                     """)
-    void aStoreTakesOverOnlyWhatItFits(
+    void aStoreReplacesAPeerOnlyIfItFitsTheRule(
             String id, String peers, String rules, long from, long to, boolean may) {
         assertEquals(may, fit(peers, rules).replace(from, cluster.stores().get(to)));
     }
@@ -105,14 +105,14 @@ class RegionFitTest {
         "F16, 1111 2111, 10000",
         "sum, 1111 2111 2211, 20100"
     })
-    void aWiderPlaceCountsAHundredTimesMore(String id, String stores, double score) {
+    void eachHigherLabelLevelScoresAHundredTimesMore(String id, String stores, double score) {
         RegionFit fit = fit(stores.replace(' ', ','), "5 /zone,rack,host");
         assertEquals(score, fit.rules().get(0).isolation());
     }
 
-    /** F23. */
+    /** Rule F23: a store without the label is not isolated from any other store. */
     @Test
-    void aStoreWithoutTheLabelIsWhereAnyOtherIs() {
+    void aStoreWithoutTheLabelIsNotIsolated() {
         Fixture.store(cluster, 7, Map.of());
         assertEquals(0, fit("1111*,7", "2 /zone").rules().get(0).isolation());
     }

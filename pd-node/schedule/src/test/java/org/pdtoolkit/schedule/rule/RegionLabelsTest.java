@@ -43,7 +43,7 @@ class RegionLabelsTest {
     }
 
     @Test
-    void aLabelVanishesWhenItsTimeIsOver() {
+    void aLabelExpiresAfterItsTtl() {
         LabelRule.Label brief = new LabelRule.Label("schedule", "deny", "1s", "", 1_000);
         LabelRule both =
                 new LabelRule(

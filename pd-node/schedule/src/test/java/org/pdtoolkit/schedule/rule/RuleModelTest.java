@@ -24,7 +24,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Compares the incremental indexes with models that scan all rules for every question. */
+/** Compares the incremental indexes with models that scan all rules for every query. */
 class RuleModelTest {
     private static final List<String> KEYS =
             List.of("", "a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
@@ -68,7 +68,7 @@ class RuleModelTest {
             return boundaries(rules.values().stream().map(Rule::span));
         }
 
-        /** Empty if the rules are valid. */
+        /** Returns the validation error, or an empty string if the rules are valid. */
         String problem() {
             TreeSet<Bytes> cuts = cuts();
             for (Bytes key : cuts) {

@@ -40,7 +40,7 @@ class RuleSetTest {
         assertEquals(List.of(RuleGroup.plain("pd")), FRESH.groups());
     }
 
-    /** Rules as id:index, with an exclamation mark for override; groups likewise. */
+    /** Rules and groups are written as id:index, with an exclamation mark for override. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -52,7 +52,7 @@ class RuleSetTest {
                     F18 | g4:0                 | g4/a:0! g4/b:1! g4/c:2!      | c
                     F19 | g1:0 g2:0 g3:1! g4:2 | g1/a:0 g2/b:0 g3/c:0 g4/d:0  | c d
                     """)
-    void anOverrideHidesWhatComesBefore(String id, String groups, String rules, String applied) {
+    void anOverrideDisablesEarlierRules(String id, String groups, String rules, String applied) {
         RuleChange change = FRESH.change().delete("pd", "default");
         for (String text : groups.split(" ", -1)) {
             String[] parts = text.replace("!", "").split(":", -1);
@@ -67,7 +67,7 @@ class RuleSetTest {
         assertEquals(applied, ids(change.done(0).of(KeySpan.ALL)));
     }
 
-    /** F20. */
+    /** Rule F20: no rule applies to a range that crosses a rule boundary. */
     @Test
     void rulesCutTheKeySpace() {
         Rule inner = rule("pd", "inner", 1, true).over(span("a1", "a2"));
@@ -114,7 +114,9 @@ class RuleSetTest {
                         .collect(Collectors.joining(" ")));
     }
 
-    /** What takes the place of the standard rule: start key, end key, role, count. */
+    /**
+     * The rules that replace the default rule are written as start key, end key, role and count.
+     */
     @ParameterizedTest
     @CsvSource({
         "'', no rule left",
@@ -151,7 +153,7 @@ class RuleSetTest {
     }
 
     @Test
-    void theStandardRuleGoesWithTheReplicationSettings() {
+    void theDefaultRuleFollowsTheReplicationSettings() {
         Settings five = Settings.STANDARD.with(Setting.MAX_REPLICAS, 5L);
         RuleSet rules = FRESH.following(Settings.STANDARD, five);
         assertEquals(5, rules.get("pd", "default").count());

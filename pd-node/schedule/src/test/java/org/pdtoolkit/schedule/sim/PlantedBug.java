@@ -4,67 +4,72 @@ import java.nio.file.Path;
 import java.util.List;
 import org.pdtoolkit.mutation.PatchedClasses.Patch;
 
-/** Bugs planted in the sources of scheduling, with what the simulation says of them. */
+/**
+ * Bugs that are injected into the scheduling sources, each with the violation that the simulation
+ * must report.
+ */
 enum PlantedBug {
-    /** Found by the simulation itself: a region stayed where it was when there was room again. */
+    /**
+     * A real bug that the simulation found: a region was not moved after space became available.
+     */
     ROOM_GOES_UNNOTICED(
-            "never gets well",
+            "never converges",
             patch("checker/FineRegions.java", "&& open(store) == place.open", "")),
     OLD_REPORTS_COUNT(
             "went back",
             patch("region/RegionIndex.java", "oldTerm || epoch.behind(known.epoch())", "false"),
             patch("region/RegionIndex.java", "other.epoch().version(), epoch.version()", "0, 0")),
     SURPLUS_PEERS_STAY(
-            "never gets well", patch("checker/OrphanRepair.java", "if (well) {", "if (false) {")),
+            "never converges", patch("checker/OrphanRepair.java", "if (well) {", "if (false) {")),
     STORES_ARE_NEVER_EMPTIED(
-            "never gets well",
+            "never converges",
             patch("checker/RuleRepair.java", "if (store.up()) {", "if (true) {")),
     ZONES_DO_NOT_COUNT(
-            "never gets well",
+            "never converges",
             patch(
                     "checker/RuleRepair.java",
                     "if (served.rule().locationLabels().isEmpty()) {",
                     "if (true) {")),
     SAME_PLACE_SCORES(
-            "never gets well",
+            "never converges",
             patch("rule/Isolation.java", "difference < 0 ? 0 : 1", "difference < 0 ? 1 : 0")),
     NOTHING_IS_TOLERATED(
-            "never gets well",
+            "never converges",
             patch(
                     "scheduler/Balance.java",
                     "-weighed(store.id()) - tolerated",
                     "weighed(store.id()) + 3 * tolerated")),
     BUCKETS_STAY_EMPTY(
-            "never gets well",
+            "never converges",
             patch("store/StoreLimits.java", ".has(cost, now.getAsLong())", ".has(1_000_000, 0)")),
-    PATROL_STANDS_STILL("never gets well", patch("checker/Patrol.java", "reached = null;", "")),
+    PATROL_STANDS_STILL("never converges", patch("checker/Patrol.java", "reached = null;", "")),
     JOINT_STATES_STAY(
-            "never gets well",
+            "never converges",
             patch(
                     "operator/LeaveJoint.java",
                     "joint ? new Command.ChangePeers(List.of()) : null",
                     "null")),
     PEERS_ARE_NEVER_REMOVED(
-            "never gets well",
+            "never converges",
             patch(
                     "operator/RemovePeer.java",
                     "there == null\n",
                     "there != null || there == null\n")),
     LEARNERS_ARE_NEVER_ADDED(
-            "never gets well",
+            "never converges",
             patch(
                     "operator/AddLearner.java",
                     "return region.peerOn(peer.storeId()) == null\n",
                     "return region == null\n")),
     NEVER_PREPARED(
-            "never gets well",
+            "never converges",
             patch(
                     "checker/Readiness.java",
                     "ready = cluster.now() - startedAt > PATIENCE_MILLIS || heardEnough();",
                     "")),
     OVERLAPPED_REGIONS_STAY(
             "", patch("region/RegionIndex.java", "overlapped.forEach(this::forget);", "")),
-    /** A voter without data counts against the quorum. */
+    /** A voter without data counts toward the quorum size but cannot acknowledge writes. */
     NEW_PEERS_VOTE_AT_ONCE(
             "lost its quorum",
             patch(

@@ -16,18 +16,18 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 
-/** The stores and regions as they really are, whatever PD knows of them. */
+/** The actual state of the simulated stores and regions, which PD's view may lag behind. */
 final class SimWorld {
     static final long SPLIT_MIB = 96;
     private static final long ELECTION_MILLIS = 10_000;
     private static final long MIB_PER_SECOND = 50;
 
-    /** How far a region's first key is from the next; regions are split at whole numbers. */
+    /** The distance between the start keys of adjacent regions. Regions split at integer keys. */
     private static final int KEYS = 1 << 20;
 
     final Map<Long, PlayedRegion> regions = new TreeMap<>();
 
-    /** Store to the time at which it stopped. */
+    /** The time at which each dead store stopped, by store id. */
     final Map<Long, Long> dead = new TreeMap<>();
 
     private final SplittableRandom random;
@@ -55,7 +55,7 @@ final class SimWorld {
         return key.isEmpty() ? otherwise : Integer.parseInt(key.toUtf8());
     }
 
-    /** Fills the stores with regions of three peers each. */
+    /** Creates regions with three peers each on the given stores. */
     void fill(int count, List<Long> stores) {
         for (int i = 0; i < count; i++) {
             List<Long> free = new ArrayList<>(stores);
@@ -85,7 +85,7 @@ final class SimWorld {
         regions.put(region.id(), new PlayedRegion(region, this::alive));
     }
 
-    /** What the leader's store would report; null when no peer leads. */
+    /** Returns the heartbeat that the region's leader would send, or null if it has no leader. */
     Region report(long id) {
         PlayedRegion region = regions.get(id);
         if (region == null || !alive(region.leader())) {
@@ -102,7 +102,10 @@ final class SimWorld {
         return full.build();
     }
 
-    /** Lets others lead where the leader's store is gone; returns whose leader moved. */
+    /**
+     * Elects new leaders for regions whose leader's store is dead. Returns the ids of those
+     * regions.
+     */
     List<Long> elect() {
         List<Long> moved = new ArrayList<>();
         regions.forEach(
@@ -128,7 +131,7 @@ final class SimWorld {
         return false;
     }
 
-    /** Obeys; returns the regions that are other than before. */
+    /** Executes a command. Returns the ids of the regions that changed. */
     List<Long> obey(Command command) {
         long id = command.region().id();
         PlayedRegion region = regions.get(id);
@@ -146,7 +149,9 @@ final class SimWorld {
         return region.obey(command, now, copied) ? List.of(id) : List.of();
     }
 
-    /** Halves a region; returns both parts, or nothing if it cannot be split now. */
+    /**
+     * Splits a region in half. Returns both region ids, or an empty list if it cannot be split now.
+     */
     List<Long> split(long id) {
         Region whole = report(id);
         if (whole == null || whole.inJointState() || !whole.pendingPeers().isEmpty()) {

@@ -25,21 +25,22 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * A cluster and all of its scheduling in virtual time, from one seed.
+ * Simulates a cluster and its scheduling in virtual time, deterministically from one seed.
  *
- * <p>For forty minutes stores die and return (at most one at a time, so that what loses a quorum is
- * PD), fill up, are slow to report; reports and commands come late, twice, out of order or never;
- * leaders move by themselves; regions grow and split; one store may be taken out of service; PD's
- * leader changes and the next one knows the regions as they were a while ago. Then all is well, and
- * every region has to get all its replicas, each in a zone of its own, and PD has to fall silent.
+ * <p>Faults are injected for forty minutes. Stores die and return (at most one at a time, so that
+ * any quorum loss is PD's fault), fill up, or report late. Heartbeats and commands are delayed,
+ * duplicated, reordered or dropped. Leaders move on their own, regions grow and split, and one
+ * store may be taken offline. The PD leader changes, and its successor starts with a stale region
+ * cache. Then the faults stop: every region must get all its replicas, each in a separate zone, and
+ * PD must stop sending commands.
  *
- * <p>At all times: no command costs a region its quorum, and what PD knows of a region never gets
- * older within a term.
+ * <p>Invariants: no command costs a region its quorum, and PD's view of a region never moves
+ * backward within a term.
  */
 final class Simulation {
     private static final long STEP_MILLIS = 500;
 
-    /** In one of so many steps the check of regions ends early. */
+    /** The patrol is cut short once in this many steps. */
     private static final long SLOW_STEPS = 7;
 
     private static final long TROUBLE_MILLIS = 2_400_000;
@@ -50,7 +51,7 @@ final class Simulation {
     private static final long GIB = 1L << 30;
     private static final int REPLICAS = 3;
 
-    /** Something on its way. */
+    /** A message in flight. */
     private record Message(long at, Runnable arrival) {}
 
     private final SplittableRandom random;
@@ -78,7 +79,8 @@ final class Simulation {
         }
         settings =
                 Settings.STANDARD
-                        // A second is short enough here, and a tenth of the work.
+                        // An interval of one second is short enough here, and needs a tenth of the
+                        // work.
                         .with(Setting.PATROL_REGION_INTERVAL, 1_000L)
                         .with(Setting.MAX_STORE_DOWN_TIME, 120_000L)
                         .with(Setting.SPLIT_MERGE_INTERVAL, 600_000L)
@@ -90,7 +92,7 @@ final class Simulation {
         elect(List.of());
     }
 
-    /** The first thing that went wrong, in words; null if nothing did. */
+    /** Returns a description of the first violation, or null if there was none. */
     static String violation(long seed) {
         Simulation run = new Simulation(seed);
         try {
@@ -114,13 +116,13 @@ final class Simulation {
         while (violation == null && (now - lastCommand < QUIET_MILLIS || unsettled() != null)) {
             if (now > end) {
                 String region = unsettled();
-                violation = region == null ? "PD never falls silent" : region + why();
+                violation = region == null ? "PD never stops sending commands" : region + why();
             }
             step(false);
         }
     }
 
-    /** A new PD leader, which knows what it was told before. */
+    /** Starts a new PD leader with the given region cache. */
     private void elect(List<Region> regions) {
         Cluster cluster = new Cluster(() -> ++ids, random.split());
         cluster.settings(settings);
@@ -173,7 +175,7 @@ final class Simulation {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** One store leaves for good, and only one. */
+    /** Takes a store offline permanently. At most one store is taken offline per run. */
     private void takeOut(long id) {
         if (stores.values().stream().noneMatch(info -> info.state() == NodeState.REMOVING)) {
             stores.put(id, stores.get(id).in(NodeState.REMOVING));
@@ -200,7 +202,7 @@ final class Simulation {
                 }
             }
         }
-        // Every few ticks the machine is slow.
+        // Simulate a slow machine every few ticks.
         pd.tick(now, () -> now / STEP_MILLIS % SLOW_STEPS == 0);
         for (Command command : pd.takeCommands()) {
             lastCommand = now;
@@ -254,7 +256,7 @@ final class Simulation {
         }
     }
 
-    /** What is still wrong with a region; null when all are as they should be. */
+    /** Describes a region that has not converged, or returns null if all regions have. */
     private String unsettled() {
         for (long id : world.regions.keySet()) {
             Region region = world.report(id);
@@ -272,13 +274,13 @@ final class Simulation {
                     || region.inJointState()
                     || !region.healthy()
                     || !apart) {
-                return "region " + id + " never gets well: " + region.peers() + " in " + places;
+                return "region " + id + " never converges: " + region.peers() + " in " + places;
             }
         }
         return null;
     }
 
-    /** What PD itself says of the regions it does nothing about. */
+    /** Returns PD's own diagnosis of the regions that it does not schedule. */
     private String why() {
         StringBuilder text = new StringBuilder();
         for (Region region : pd.cluster().regions().scan(KeySpan.ALL, 0)) {

@@ -7,12 +7,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many seeds of {@link Simulation}. */
+/** Runs {@link Simulation} with many seeds. */
 class SimulationTest {
     private static final int SEEDS = 30;
     private static final int MANY_SEEDS = 2_000;
 
-    /** For a build with a planted bug; null when all seeds are fine. */
+    /**
+     * Returns the first violation, or null if all seeds pass. Called on a build with a planted bug.
+     */
     static String firstViolation(int seeds) {
         for (long seed = 0; seed < seeds; seed++) {
             String violation = Simulation.violation(seed);
@@ -23,11 +25,13 @@ class SimulationTest {
         return null;
     }
 
-    /** In each of them one large region once went back and forth between two stores. */
+    /**
+     * Regression seeds, in each of which a large region moved back and forth between two stores.
+     */
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {144, 514})
-    void largeRegionsComeToRest(long seed) {
+    void largeRegionsDoNotOscillate(long seed) {
         assertNull(Simulation.violation(seed));
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class HullAverageTest {
     @Test
-    void whatStaysTheSameIsItsOwnAverage() {
+    void theAverageOfAConstantIsThatConstant() {
         HullAverage average = new HullAverage(60);
         assertEquals(0, average.get());
         for (int i = 0; i < 200; i++) {
@@ -17,7 +17,7 @@ class HullAverageTest {
     }
 
     @Test
-    void aJumpIsFollowedWithinTheLengthAndNotAtOnce() {
+    void followsAStepChangeGraduallyWithinTheWindow() {
         HullAverage average = new HullAverage(60);
         for (int i = 0; i < 60; i++) {
             average.add(100);

@@ -28,7 +28,7 @@ class StoreLimitsTest {
         return Arrays.stream(Priority.values()).map(limits.windows(1)::used).toList();
     }
 
-    /** Each peer begins so many milliseconds after the first. */
+    /** Each peer is added the given number of milliseconds after the first. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -39,12 +39,12 @@ class StoreLimitsTest {
             C4  | 60       | 200  | 0 0 0 0 0 0       | yes yes yes yes yes no
             C12 | 0        | 1000 | 0 0 0             | yes yes yes
             C13 | 15       | 1000 | 0 1000 4000       | yes no yes
-            # small regions, after the first five one each 0.8 s
+            # small regions: a burst of five, then one every 0.8 s
             -   | 15       | 200  | 0 0 0 0 0 799 800 | yes yes yes yes yes no yes
-            # twice the rate of the bucket's size: two at once
+            # 120 per minute allows a burst of two
             -   | 120      | 1000 | 0 0 0             | yes yes no
             """)
-    void aStoreTakesInSoManyPeersAMinute(
+    void limitsAddedPeersPerMinute(
             String id, double perMinute, long cost, String at, String expected) {
         limits.rate(1, Change.ADD_PEER, perMinute);
         long start = now;
@@ -57,7 +57,7 @@ class StoreLimitsTest {
     }
 
     @Test
-    void aChangedRateHoldsAtOnceAndBeginsFull() {
+    void aRateChangeAppliesImmediatelyWithAFullBucket() {
         limits.rate(1, Change.REMOVE_PEER, 0.001);
         assertTrue(begin(Change.REMOVE_PEER, 1_000, Priority.HIGH));
         assertFalse(begin(Change.REMOVE_PEER, 1_000, Priority.HIGH));
