@@ -29,54 +29,66 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Brings the regions of a group to the same stores, and merges those that lie there already.
+ * Moves the regions of an affinity group to the group's stores, and merges regions that are already
+ * there.
  *
- * <p>What PD calls the affinity checker (pkg/schedule/checker/affinity_checker.go).
+ * <p>Corresponds to PD's pkg/schedule/checker/affinity_checker.go.
  */
 final class AffinityChecker {
     static final String NAME = "affinity-checker";
 
-    /** Stores need a while to report how large a merged region is. */
+    /**
+     * The delay before a region is merged again, because stores take time to report its new size.
+     */
     private static final long MERGED_MILLIS = 60_000;
 
     private final Cluster cluster;
     private final AffinityGroups groups;
     private final RuleChecker rules;
 
-    /** When regions were last merged; the start of this leadership counts as well. */
+    /**
+     * The last merge time of each region. The start of this PD leadership counts as a merge for all
+     * regions.
+     */
     private final Map<Long, Long> merged = new HashMap<>();
 
     private final long startedAt;
 
     /**
-     * @param onItsWay see {@link StorePicker}
+     * @param pendingMib see {@link StorePicker}
      */
-    AffinityChecker(Cluster cluster, LongUnaryOperator onItsWay) {
+    AffinityChecker(Cluster cluster, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         groups = cluster.affinity();
-        rules = new RuleChecker(cluster, new NoWaiting(), onItsWay);
+        rules = new RuleChecker(cluster, new NoWaiting(), pendingMib);
         startedAt = cluster.now();
     }
 
-    /** Regions are only tried here: the rule checker keeps the lists. */
+    /**
+     * Discards pending-region updates. This class only uses the rule checker for trial checks, and
+     * the real rule checker maintains the lists.
+     */
     private static final class NoWaiting implements Waiting {
         @Override
         public void soon(long regionId) {
-            // see above
+            // Ignored in trial checks.
         }
 
         @Override
         public void forStores(long regionId) {
-            // see above
+            // Ignored in trial checks.
         }
 
         @Override
         public void noLonger(long regionId) {
-            // see above
+            // Ignored in trial checks.
         }
     }
 
-    /** One operator that moves the region, or the two of a merge; none when nothing is to do. */
+    /**
+     * Returns one move operator, the two operators of a merge, or an empty list if there is nothing
+     * to do.
+     */
     List<Operator> check(Region region, Trail trail) {
         if (region.leader() == null || !region.healthy()) {
             trail.passedOver(NAME, Reason.REGION_UNHEALTHY, region.id(), 0);
@@ -106,7 +118,10 @@ final class AffinityChecker {
         return group.holds(region) ? merge(region, group, trail) : move(region, group, trail);
     }
 
-    /** Whether the rules have what they ask for, and no better place is known. */
+    /**
+     * Returns whether the region satisfies its placement rules and the rule checker finds no better
+     * placement.
+     */
     private boolean wellPlaced(Region region) {
         if (region == null) {
             return false;
@@ -132,7 +147,10 @@ final class AffinityChecker {
         return true;
     }
 
-    /** The region as it would be; null when it has not as many voters as the group has stores. */
+    /**
+     * Returns the region as it would be on the group's stores, or null if its voter count differs
+     * from the group's.
+     */
     private static Region moved(Region region, AffinityGroup group) {
         List<Peer> peers = new ArrayList<>();
         Peer leader = null;
@@ -163,7 +181,7 @@ final class AffinityChecker {
         }
         for (long store : group.voters()) {
             if (peers.put(store, Peer.voter(0, store)) != null) {
-                // A learner that people want there is in the way.
+                // The store already holds a learner that the placement rules require.
                 trail.passedOver(NAME, Reason.STORE_ALREADY_HAS_PEER, region.id(), store);
                 return List.of();
             }

@@ -11,15 +11,18 @@ import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
 /**
- * Key ranges where rules or labels have changed: their regions are looked at soon, a thousand every
- * tenth of a second.
+ * The key ranges whose placement rules or region labels have changed. Their regions are queued for
+ * an early check, 1,024 regions every 100 ms.
  */
 final class ChangedRanges {
     private static final int REGIONS_A_TIME = 1_024;
     private static final long INTERVAL_MILLIS = 100;
     private static final long KEPT_MILLIS = 180_000;
 
-    /** More are dropped. The patrol's walk reaches their regions anyway. */
+    /**
+     * The maximum number of ranges. Further ranges are dropped, because the patrol reaches their
+     * regions anyway.
+     */
     private static final int RANGES_MAX = 100_000;
 
     private final Cluster cluster;
@@ -40,7 +43,7 @@ final class ChangedRanges {
         }
     }
 
-    /** Puts the next regions on the list. */
+    /** Adds the next batch of affected regions to {@code pending}. */
     void tick(PendingRegions pending) {
         if (rules != cluster.rules()) {
             cluster.rules().changedSince(rules).forEach(this::add);

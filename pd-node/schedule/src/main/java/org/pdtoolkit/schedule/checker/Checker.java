@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.checker;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A part of {@link RegionCheck} that can be paused by itself. */
+/** The checkers of {@link RegionCheck}, each of which can be paused separately. */
 public enum Checker {
     JOINT_STATE("joint-state"),
     SPLIT("split"),
@@ -19,7 +19,7 @@ public enum Checker {
         this.text = text;
     }
 
-    /** The name in PD's API. */
+    /** Returns the name used in PD's API. */
     public String text() {
         return text;
     }

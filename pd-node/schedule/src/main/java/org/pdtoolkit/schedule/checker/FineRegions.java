@@ -15,55 +15,59 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * Remembers which regions had all that the placement rules ask for, so that they need not be fitted
- * again until something that matters changes: the region's epoch or leader, its rules, the
- * settings, or where any store is, whether it serves, is there and has room.
+ * Caches which regions satisfy their placement rules, so that they are not fitted again until a
+ * relevant input changes. The inputs are the region's epoch, leader and rules, the settings, and
+ * each store's labels, state, liveness and free space.
  *
- * <p>All that matters is mixed into one number, so that a million regions take 32 MiB: a table of
- * pairs of longs with linear probing.
+ * <p>The inputs are hashed into one fingerprint per region and kept in a table of long pairs with
+ * linear probing, so a million regions take 32 MiB.
  */
 final class FineRegions {
     private static final int SLOTS_MIN = 1 << 10;
 
     /**
-     * As in {@code IdMap}: a walk in the order of that map also goes straight through this table.
+     * The same hash multiplier as in {@code IdMap}, so that iterating over that map accesses this
+     * table sequentially.
      */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     /**
-     * What a decision knows of a store for as long as it does not change.
+     * The properties of a store on which cached results depend.
      *
-     * @param open whether it could take a peer: a region may have a better place there
+     * @param open whether the store can accept peers, and so may be a better location for a region
      */
     private record Place(long id, NodeState state, Map<String, String> labels, boolean open) {}
 
     private final Cluster cluster;
 
-    /** In each slot a region's id and its print; 0 and 0 in free ones. */
+    /** Each slot holds a region id and its fingerprint. Both are 0 in a free slot. */
     private long[] table = new long[2 * SLOTS_MIN];
 
     private int size;
-    private boolean forgetful;
+    private boolean disabled;
 
     private Settings settings;
     private List<Place> places = List.of();
 
-    /** Grows whenever what concerns all regions changes. */
+    /** Incremented whenever a change invalidates all entries. */
     private long generation;
 
-    /** Stores that are leaving or out of touch: regions there are always looked at. */
+    /** The stores that are not up or are disconnected. Regions on these stores are never cached. */
     private final Set<Long> troubled = new HashSet<>();
 
     FineRegions(Cluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Has every region fitted each time, to see what that costs. */
+    /** Disables the cache, so that a benchmark can measure the cost of fitting every region. */
     void forgetful() {
-        forgetful = true;
+        disabled = true;
     }
 
-    /** Sees what has changed about stores and settings. To be called before the first question. */
+    /**
+     * Invalidates the cache if stores or settings have changed. Must be called before a batch of
+     * lookups.
+     */
     void refresh() {
         troubled.clear();
         boolean same =
@@ -86,7 +90,10 @@ final class FineRegions {
         }
     }
 
-    /** What passes by itself does not count: regions that wait for that are not fine. */
+    /**
+     * Returns whether the store can accept peers. Ignores temporary states, because regions that
+     * wait for those are not cached.
+     */
     private boolean open(Store store) {
         return !StoreFilter.lowSpace(cluster, store) && !StoreFilter.down(cluster, store);
     }
@@ -99,10 +106,13 @@ final class FineRegions {
                         || store.info().labels().equals(place.labels));
     }
 
-    /** All that matters for the region in one number; 0 when it has to be looked at anyway. */
+    /**
+     * Returns the fingerprint of the region's inputs, or 0 if the region must be checked regardless
+     * of the cache.
+     */
     long print(Region region) {
         int rules = cluster.rules().stamp(region.span());
-        if (forgetful || rules == 0 || region.leader() == null || !region.healthy()) {
+        if (disabled || rules == 0 || region.leader() == null || !region.healthy()) {
             return 0;
         }
         if (!troubled.isEmpty()) {
@@ -119,7 +129,9 @@ final class FineRegions {
         return print == 0 ? 1 : print;
     }
 
-    /** One round of SplitMix64: every bit of both numbers changes half of the result's. */
+    /**
+     * Applies one round of SplitMix64, so that each input bit flips about half of the output bits.
+     */
     private static long mix(long one, long other) {
         long mixed = one * 0x9E3779B97F4A7C15L + other;
         mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -132,13 +144,15 @@ final class FineRegions {
     }
 
     /**
-     * @param print what {@link #print} said before the region was looked at
+     * Caches that the region satisfies its rules.
+     *
+     * @param print the result of {@link #print} from before the region was checked
      */
     void remember(long regionId, long print) {
         if (print == 0 || regionId == 0) {
             return;
         }
-        // A walk fills the table from its start, so it must be large enough for all from the first.
+        // A patrol fills the table in slot order, so size it for all regions up front.
         if (table.length / 4 < Math.max(size + 1, cluster.regions().size())) {
             grow();
         }
@@ -152,7 +166,7 @@ final class FineRegions {
         table[at + 1] = print;
     }
 
-    /** Where the region is in the table, or would be. */
+    /** Returns the table index of the region's slot, or of the free slot where it belongs. */
     private int find(long regionId) {
         int slots = table.length / 2;
         int slot = (int) ((regionId * SPREAD) >>> (Long.numberOfLeadingZeros(slots) + 1));
@@ -162,7 +176,7 @@ final class FineRegions {
         return 2 * slot;
     }
 
-    /** Leaves out regions that were merged away. */
+    /** Resizes the table and drops regions that no longer exist after merges. */
     private void grow() {
         long[] old = table;
         int regions = cluster.regions().size();

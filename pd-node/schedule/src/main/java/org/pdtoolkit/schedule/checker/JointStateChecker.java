@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
 
-/** Ends the joint state that an operator left behind when it was given up. */
+/** Makes a region leave the joint consensus state that an aborted operator left behind. */
 final class JointStateChecker {
     static final String NAME = "joint-state-checker";
 
@@ -19,7 +19,9 @@ final class JointStateChecker {
         this.cluster = cluster;
     }
 
-    /** Null when the region is in no joint state, or cannot leave it now. */
+    /**
+     * Returns the operator, or null if the region is not in a joint state or cannot leave it now.
+     */
     Operator check(Region region, Trail trail) {
         if (!region.inJointState()) {
             return null;

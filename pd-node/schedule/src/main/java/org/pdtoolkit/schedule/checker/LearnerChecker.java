@@ -10,8 +10,8 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Gives learners their vote. Without placement rules no setting can ask for learners, so each one
- * is what an operator left behind.
+ * Promotes learners to voters. With placement rules disabled, no setting creates learners, so any
+ * learner was left behind by an operator.
  */
 final class LearnerChecker {
     static final String NAME = "learner-checker";
@@ -22,7 +22,7 @@ final class LearnerChecker {
         this.cluster = cluster;
     }
 
-    /** Null when there is no learner that could vote. */
+    /** Returns the operator, or null if no learner can be promoted. */
     Operator check(Region region, Trail trail) {
         for (Peer peer : region.peers()) {
             if (peer.isLearner()) {

@@ -17,15 +17,15 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Puts small regions into a neighbour, so that a cluster does not keep heartbeats and Raft groups
- * for what was deleted long ago.
+ * Merges small regions into an adjacent region, so that the cluster does not keep heartbeats and
+ * Raft groups for deleted data.
  *
- * <p>What PD calls the merge checker (pkg/schedule/checker/merge_checker.go).
+ * <p>Corresponds to PD's pkg/schedule/checker/merge_checker.go.
  */
 final class MergeChecker {
     static final String NAME = "merge-checker";
 
-    /** How many times {@code region-max-size} the neighbour may have. */
+    /** The maximum size of the target region, as a multiple of {@code region-max-size}. */
     private static final long TARGET_FACTOR = 4;
 
     private static final long TARGET_MIB = 500;
@@ -43,12 +43,12 @@ final class MergeChecker {
                         cluster, () -> cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL));
     }
 
-    /** The region is one part of a split. */
+    /** Records that the region results from a recent split. */
     void split(long regionId) {
         splits.add(regionId);
     }
 
-    /** The two operators of a merge; none when the region stays as it is. */
+    /** Returns the two operators of a merge, or an empty list if the region is not merged. */
     List<Operator> check(Region region, Trail trail) {
         Reason reason = against(region);
         if (reason != null) {
@@ -114,7 +114,10 @@ final class MergeChecker {
         return cluster.hot().hot(region.id()) ? Reason.REGION_HOT : null;
     }
 
-    /** The next region, or the previous one if that is smaller; null when neither will do. */
+    /**
+     * Returns the smaller eligible neighbour, preferring the next region on a tie, or null if
+     * neither is eligible.
+     */
     private Region target(Region region, Trail trail) {
         Region next = fitting(region, cluster.regions().next(region), trail);
         if (cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {
@@ -147,7 +150,7 @@ final class MergeChecker {
         return reason == null ? neighbour : null;
     }
 
-    /** Whether the merge would bring a peer to a store that is being emptied. */
+    /** Returns whether the merge would move a peer to a store that is being removed. */
     private boolean leadsToLeavingStore(Region region, Region neighbour) {
         for (Peer peer : neighbour.peers()) {
             Store store = cluster.stores().get(peer.storeId());

@@ -14,8 +14,9 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Sees to the peers of one region that no rule claims. While the claimed ones are not all well, an
- * orphan may be the replica that saves the region, so it is kept or takes a place over.
+ * Handles the orphan peers of one region, which match no placement rule. While any rule lacks
+ * healthy peers, the region may depend on an orphan, so the orphan is kept or replaces an unhealthy
+ * peer.
  */
 final class OrphanRepair {
     private final Cluster cluster;
@@ -36,22 +37,24 @@ final class OrphanRepair {
             return null;
         }
         boolean well = true;
-        Peer sick = null;
+        Peer unhealthyPeer = null;
         for (RegionFit.RuleFit served : fit.rules()) {
-            // What a rule lacks comes first; then there is no place to take over.
-            sick = served.satisfied() ? firstSick(served.peers()) : null;
-            well = served.satisfied() && sick == null;
+            // An unsatisfied rule is repaired first, and has no peer for an orphan to replace.
+            unhealthyPeer = served.satisfied() ? firstSick(served.peers()) : null;
+            well = served.satisfied() && unhealthyPeer == null;
             if (!well) {
                 break;
             }
         }
         if (well) {
-            // PD removes the orphan, only to copy the same data to another store.
+            // Prefer to replace a peer on an offline store. PD removes the orphan and then copies
+            // the same data to another store.
             Peer leaving = firstLeaving();
             Operator operator = leaving == null ? null : takeOver(leaving);
             return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
         }
-        Operator operator = sick == null || !silent(sick) ? null : takeOver(sick);
+        Operator operator =
+                unhealthyPeer == null || !silent(unhealthyPeer) ? null : takeOver(unhealthyPeer);
         if (operator == null && orphans.size() >= 2) {
             operator = removeSpare();
         }
@@ -64,7 +67,10 @@ final class OrphanRepair {
         return operator;
     }
 
-    /** The first that is down, pending or on a store out of touch; null when all are well. */
+    /**
+     * Returns the first peer that is down, pending or on a disconnected store, or null if all are
+     * healthy.
+     */
     private Peer firstSick(List<Peer> peers) {
         for (Peer peer : peers) {
             if (outOfTouch(peer) || unhealthy(peer)) {
@@ -74,7 +80,10 @@ final class OrphanRepair {
         return null;
     }
 
-    /** The first claimed peer on a store that is being emptied; null when there is none. */
+    /**
+     * Returns the first rule-matched peer on a store that is being removed, or null if there is
+     * none.
+     */
     private Peer firstLeaving() {
         for (RegionFit.RuleFit served : fit.rules()) {
             for (Peer peer : served.peers()) {
@@ -91,7 +100,10 @@ final class OrphanRepair {
         return store == null || store.disconnected(cluster.now());
     }
 
-    /** Unlike {@link #outOfTouch}, never true just because this leader is new. */
+    /**
+     * Returns whether the peer's store has stopped sending heartbeats. Unlike {@link #outOfTouch},
+     * never returns true just because this PD leader is new.
+     */
     private boolean silent(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         return store == null || store.silent(cluster.now());
@@ -101,7 +113,10 @@ final class OrphanRepair {
         return region.isPending(peer.id()) || region.down(peer.id()) != null;
     }
 
-    /** Puts a healthy orphan in the place of a peer that cannot stay; null when none fits. */
+    /**
+     * Returns an operator that replaces {@code old} with a healthy orphan, or null if no orphan
+     * fits.
+     */
     Operator takeOver(Peer old) {
         if (old.witness()) {
             return null;
@@ -128,7 +143,9 @@ final class OrphanRepair {
         return null;
     }
 
-    /** Of several orphans all but a healthy one may go. */
+    /**
+     * Returns an operator that removes one of several orphans while keeping a healthy one, or null.
+     */
     private Operator removeSpare() {
         boolean oneIsHealthy = false;
         for (Peer orphan : fit.orphans()) {
@@ -146,8 +163,8 @@ final class OrphanRepair {
     }
 
     /**
-     * Removes an orphan that will not come back, so that the region needs fewer votes and the rest
-     * can be repaired. Null when there is none.
+     * Returns an operator that removes an orphan on a down store, or null if there is none. This
+     * shrinks the quorum so that the other peers can be repaired.
      */
     Operator removeLost() {
         for (Peer orphan : fit.orphans()) {

@@ -14,12 +14,12 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Walks over all regions, again and again, and gives each to {@link RegionCheck}. Regions that lack
- * voters, and those that something has changed for, come before their turn. The order is that in
- * which regions lie in memory; PD walks in the order of keys, which costs several times as much.
+ * Scans all regions continuously and passes each to {@link RegionCheck}. Regions that lack voters
+ * or are affected by a change are checked early. The scan follows memory order; PD scans in key
+ * order, which costs several times as much.
  *
- * <p>What PD does with a channel and {@code patrol-region-worker-count} threads is here a bound on
- * the work of one tick: the thread that walks is the one that takes heartbeats.
+ * <p>PD uses a channel and {@code patrol-region-worker-count} threads. Here that setting limits the
+ * work per tick instead, because the patrol runs on the thread that processes heartbeats.
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -28,12 +28,12 @@ public final class Patrol {
     private static final int BATCH_MIN = 128;
     private static final int BATCH_MAX = 8_192;
 
-    /** A cluster is walked over in so many ticks, unless batches would be too small or large. */
+    /** The number of ticks for a full scan, unless the batch size would fall outside its bounds. */
     private static final int BATCHES = 1_024;
 
     /**
-     * How many regions a tick compares with their rules, for each worker that is asked for. So a
-     * tick takes about a millisecond, and regions that wait leave room for the walk.
+     * The number of rule fits per tick and configured worker. This keeps a tick at about one
+     * millisecond, and lets the scan progress while regions are pending.
      */
     private static final int FITS_A_TICK = 256;
 
@@ -74,18 +74,18 @@ public final class Patrol {
     }
 
     /**
-     * Whether enough regions and stores have reported themselves since this leadership began.
-     * Before that nothing is scheduled.
+     * Returns whether enough regions and stores have sent heartbeats since this PD became leader.
+     * Nothing is scheduled until then.
      */
     public boolean prepared() {
         return readiness.ready();
     }
 
     /**
-     * Goes on for one {@code patrol-region-interval}; does nothing before that time has passed.
+     * Checks the next batch of regions, at most once per {@code patrol-region-interval}.
      *
-     * @param enough ends each list and the walk early, after one region at least
-     * @return how many regions were looked at
+     * @param enough returns true to end each list and the scan early, after at least one region
+     * @return the number of regions checked
      */
     public int tick(Trail trail, BooleanSupplier enough) {
         long now = cluster.now();
@@ -127,10 +127,11 @@ public final class Patrol {
 
     private int checkPending(Trail trail, int limit, BooleanSupplier enough) {
         int looked = 0;
-        // One at a time, so that those not reached stay at the head of the list.
+        // Take one region at a time, so that unchecked regions stay at the head of the list.
         for (int left = Math.min(limit, check.pending().size()); left > 0; left--) {
             for (long id : check.pending().next(1)) {
-                // An unknown region may be the new part of a split, before its first heartbeat.
+                // The region may be unknown because it is new from a split and has sent no
+                // heartbeat yet.
                 Region region = cluster.regions().get(id);
                 if (region != null) {
                     looked++;
@@ -145,7 +146,7 @@ public final class Patrol {
     }
 
     /**
-     * @param fitsUntil where to stop, as {@link RegionCheck#fits} counts
+     * @param fitsUntil the value of {@link RegionCheck#fits} at which to stop
      */
     private int walk(Trail trail, int fitsUntil, BooleanSupplier enough) {
         int looked = 0;
@@ -156,10 +157,11 @@ public final class Patrol {
                 return looked;
             }
             looked++;
-            // First, so that the next tick continues behind a region whose check has failed.
+            // Advance first, so that the next tick continues after this region even if its check
+            // throws.
             reached = region;
             look(region, trail);
-            // The others take less time than to ask for it.
+            // Call enough only after a rule fit, because a cache hit is cheaper than the call.
             if (check.fits() != fits && enough.getAsBoolean()) {
                 return looked;
             }
@@ -179,7 +181,7 @@ public final class Patrol {
             check.couldNotSplit(region.id());
             operators.cancel(region.id(), CancelReason.TIMEOUT);
         }
-        // One that waited may have taken the place of the cancelled one.
+        // A waiting operator may have replaced the cancelled one.
         if (operators.get(region.id()) != null) {
             check.pending().remove(region.id());
             return;
@@ -196,7 +198,10 @@ public final class Patrol {
         }
     }
 
-    /** A checker that fails on one region must not keep the others from being repaired. */
+    /**
+     * Checks the region and reports any exception, so that one failure does not block the repair of
+     * other regions.
+     */
     private List<Operator> checkContained(Region region, Trail trail) {
         try {
             return check.check(region, trail);
@@ -207,9 +212,9 @@ public final class Patrol {
     }
 
     /**
-     * Tells all reasons why nothing is done for a region.
+     * Reports to {@code trail} every reason why the region is not scheduled.
      *
-     * @return what is done for it next; none when nothing can or need be
+     * @return the region's next operators, or an empty list if none is possible or needed
      */
     public List<Operator> explain(Region region, Trail trail) {
         Reason reason = null;
@@ -232,17 +237,17 @@ public final class Patrol {
         return found;
     }
 
-    /** Has the regions of a key range looked at soon. */
+    /** Queues the regions of a key range for an early check. */
     public void changed(KeySpan span) {
         changed.add(span);
     }
 
-    /** Has a region looked at soon. */
+    /** Queues a region for an early check. */
     public void lookSoon(long regionId) {
         check.pending().soon(regionId);
     }
 
-    /** How long the last full round took; 0 before its end. */
+    /** Returns the duration of the last full scan, or 0 until the first scan ends. */
     public long lastRoundMillis() {
         return lastRoundMillis;
     }

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
 /**
- * Regions that are looked at again before their turn, each for three minutes at most, and those
- * that no store is left for.
+ * Tracks two sets of regions: those to recheck early, each for up to three minutes, and those for
+ * which no suitable store exists.
  */
 final class PendingRegions implements Waiting {
     static final int REGIONS_MAX = 100_000;
@@ -20,7 +20,7 @@ final class PendingRegions implements Waiting {
 
     private final Cluster cluster;
 
-    /** Until when each is kept, in the order in which they are looked at. */
+    /** The expiry time of each region to recheck, in check order. */
     private final Map<Long, Long> soon = new LinkedHashMap<>();
 
     private final Set<Long> forStores = new LinkedHashSet<>();
@@ -49,7 +49,7 @@ final class PendingRegions implements Waiting {
         forStores.remove(regionId);
     }
 
-    /** Takes a region off the list of those to look at soon. */
+    /** Removes a region from the recheck list. */
     void remove(long regionId) {
         soon.remove(regionId);
     }
@@ -66,7 +66,7 @@ final class PendingRegions implements Waiting {
         return soon.size();
     }
 
-    /** The next regions to look at; they go to the end of the list. */
+    /** Returns the next regions to check and moves them to the end of the list. */
     List<Long> next(int limit) {
         List<Long> next = new ArrayList<>();
         Iterator<Map.Entry<Long, Long>> entries = soon.entrySet().iterator();

@@ -9,15 +9,18 @@ import java.util.TreeSet;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
 
-/** Regions that lack voters, those that lack most first. They are looked at before all others. */
+/**
+ * A priority queue of regions that lack voters, ordered by the number of missing voters. These
+ * regions are checked before all others.
+ */
 final class PriorityRegions {
     private static final int REGIONS_MAX = 1_280;
 
-    /** After each look without a change, a region waits so many patrol intervals longer. */
+    /** Each check that finds no change adds this many patrol intervals to the region's backoff. */
     private static final long WAIT_INTERVALS = 10;
 
     /**
-     * @param looks how often it was looked at since its number of missing voters changed
+     * @param looks the number of checks since the number of missing voters last changed
      */
     private record Entry(long regionId, int missing, int looks, long lookedAt) {}
 
@@ -34,9 +37,9 @@ final class PriorityRegions {
     }
 
     /**
-     * Hears how many voters a region lacks.
+     * Records the number of missing voters after a check.
      *
-     * @param missing 0 or less: none
+     * @param missing the number of missing voters; 0 or less removes the region
      */
     void looked(long regionId, int missing) {
         Entry old = entries.isEmpty() ? null : entries.get(regionId);
@@ -64,12 +67,12 @@ final class PriorityRegions {
         }
     }
 
-    /** Ids of all, the most urgent first. */
+    /** Returns all region ids, most urgent first. */
     List<Long> all() {
         return byUrgency.stream().map(Entry::regionId).toList();
     }
 
-    /** Those that have waited long enough. */
+    /** Returns up to {@code limit} regions whose backoff has elapsed. */
     List<Long> due(int limit) {
         long interval = cluster.settings().millis(Setting.PATROL_REGION_INTERVAL);
         List<Long> due = new ArrayList<>();

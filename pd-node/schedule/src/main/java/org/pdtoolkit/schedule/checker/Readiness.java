@@ -5,10 +5,10 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Whether PD has heard enough since this leadership began. Regions that are known from disk only
- * may have changed long ago: deciding on them would move data for nothing.
+ * Decides whether PD has received enough heartbeats since it became leader to start scheduling.
+ * Regions loaded from disk may be stale, and scheduling them would move data needlessly.
  *
- * <p>What PD calls prepared (pkg/schedule/prepare_checker.go).
+ * <p>Corresponds to PD's pkg/schedule/prepare_checker.go.
  */
 final class Readiness {
     private static final long PATIENCE_MILLIS = 300_000;
@@ -26,7 +26,7 @@ final class Readiness {
         nextAt = startedAt;
     }
 
-    /** Once true, it stays so. */
+    /** Returns whether scheduling may start. Once true, the result stays true. */
     boolean ready() {
         if (!ready && cluster.now() >= nextAt) {
             nextAt = cluster.now() + INTERVAL_MILLIS;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
-/** Remembers for a while that something happened to a region, in bounded memory. */
+/** A size-bounded set of regions with a recent event. Entries expire after a set time. */
 final class RecentRegions {
     static final int REGIONS_MAX = 262_144;
 
@@ -38,7 +38,10 @@ final class RecentRegions {
         }
     }
 
-    /** Returns true for every region for as long as a dropped event would have counted. */
+    /**
+     * Returns whether the region has a recent event. After an overflow, returns true for every
+     * region until the dropped events would have expired.
+     */
     boolean contains(long regionId) {
         return isRecent(times.getOrDefault(regionId, droppedAt));
     }

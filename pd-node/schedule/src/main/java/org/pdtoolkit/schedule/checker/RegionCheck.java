@@ -20,11 +20,11 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * What is to be done for a region: the first checker that finds something ends the search. What
- * makes a region whole comes before what only tidies up.
+ * Runs the checkers on a region until one creates an operator. Repairs come before affinity moves
+ * and merges.
  *
- * <p>With a {@link Trail} it also says why nothing is done. The order and the limits are those of
- * PD's checker controller ({@code Controller.CheckRegion}).
+ * <p>A {@link Trail} receives the reasons why no operator is created. The order and the limits are
+ * those of PD's checker controller ({@code Controller.CheckRegion}).
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -32,8 +32,8 @@ public final class RegionCheck {
     private static final String SCHEDULE = "schedule";
 
     /**
-     * A leader reports a merge as soon as it has applied it. Until the followers have too, TiKV
-     * refuses the region as the source or the target of another merge.
+     * The delay between two merges of a region. A leader reports a merge as soon as it has applied
+     * it, but TiKV rejects another merge of the region until the followers have applied it too.
      */
     static final long MERGE_SETTLE_MILLIS = 1_000;
 
@@ -51,18 +51,18 @@ public final class RegionCheck {
     private final MergeChecker merges;
     private final RecentRegions merged;
 
-    /** Until when checkers are paused. */
+    /** The end time of each checker's pause. */
     private final Map<Checker, Long> pauses = new EnumMap<>(Checker.class);
 
     private int fits;
     private boolean explaining;
 
     /**
-     * @param running how many operators run that count as a kind
-     * @param onItsWay MiB of regions that running operators will still bring to a store; negative:
-     *     take away
+     * @param running returns the number of running operators of a kind
+     * @param pendingMib returns the region size in MiB that running operators will add to a store;
+     *     negative if they remove data
      */
-    public RegionCheck(Cluster cluster, ToIntFunction<Kind> running, LongUnaryOperator onItsWay) {
+    public RegionCheck(Cluster cluster, ToIntFunction<Kind> running, LongUnaryOperator pendingMib) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.running = Objects.requireNonNull(running, "running");
         pending = new PendingRegions(cluster);
@@ -70,18 +70,18 @@ public final class RegionCheck {
         fine = new FineRegions(cluster);
         joint = new JointStateChecker(cluster);
         split = new SplitChecker(cluster);
-        rules = new RuleChecker(cluster, pending, onItsWay);
+        rules = new RuleChecker(cluster, pending, pendingMib);
         learners = new LearnerChecker(cluster);
-        replicas = new ReplicaChecker(cluster, pending, onItsWay);
-        affinity = new AffinityChecker(cluster, onItsWay);
+        replicas = new ReplicaChecker(cluster, pending, pendingMib);
+        affinity = new AffinityChecker(cluster, pendingMib);
         merges = new MergeChecker(cluster);
         merged = new RecentRegions(cluster, () -> MERGE_SETTLE_MILLIS);
         fine.refresh();
     }
 
     /**
-     * As {@link #check}, for somebody who asks: nothing is remembered or passed over, so that the
-     * trail hears all reasons.
+     * Like {@link #check}, but for diagnostics: bypasses the rule fit cache and does not update the
+     * priority queue, so that {@code trail} receives every reason.
      */
     public List<Operator> explain(Region region, Trail trail) {
         explaining = true;
@@ -94,13 +94,13 @@ public final class RegionCheck {
     }
 
     /**
-     * What to do next for the region: one operator, or the two of a merge; none when nothing can or
-     * need be done. Regions that have been fine since the last look are not compared with their
-     * rules again.
+     * Returns one operator, the two operators of a merge, or an empty list if none is possible or
+     * needed. Skips the rule fit if the cache shows that the region satisfies its rules.
      */
     public List<Operator> check(Region region, Trail trail) {
         if (region.leader() != null && !cluster.regions().reported(region)) {
-            // From an earlier term or from follower sync: size and down peers are not known.
+            // The region comes from an earlier term or from follower sync, so its size and down
+            // peers are unknown.
             pass(RuleChecker.NAME, Reason.NOT_PREPARED, region, trail);
             return List.of();
         }
@@ -123,7 +123,7 @@ public final class RegionCheck {
         return found.isEmpty() ? checkMerge(region, trail) : found;
     }
 
-    /** Whether the region could be repaired but for a split that its store does not make. */
+    /** Returns whether a split that the store ignores is blocking the repair of the region. */
     boolean holdsUpRepair(Operator running, Region region) {
         return split.isIgnored(running) && repair(region, Trail.SILENT) != null;
     }
@@ -255,9 +255,9 @@ public final class RegionCheck {
     }
 
     /**
-     * Keeps a checker from doing anything for a while; the others go on.
+     * Pauses one checker. The other checkers keep running.
      *
-     * @param millis 0: it works again at once
+     * @param millis the duration; 0 resumes the checker
      */
     public void pause(Checker checker, long millis) {
         pauses.put(checker, cluster.now() + millis);
@@ -276,7 +276,10 @@ public final class RegionCheck {
         return paused;
     }
 
-    /** Stores ask for new regions: none of the parts of a split is merged for a while. */
+    /**
+     * Records the regions of a requested split, which are not merged for {@code
+     * split-merge-interval}.
+     */
     public void split(List<Long> regionIds) {
         regionIds.forEach(merges::split);
     }
@@ -286,27 +289,30 @@ public final class RegionCheck {
         merged.add(regionId);
     }
 
-    /** A store was asked to split the region and has not done it in time. */
+    /** Records that a split of the region has timed out. */
     public void couldNotSplit(long regionId) {
         split.failed(regionId);
     }
 
-    /** A witness of the region has become a full peer: it stays one for a while. */
+    /**
+     * Records that a witness of the region became a full peer, which blocks switching back for
+     * {@code switch-witness-interval}.
+     */
     public void becameFullPeer(long regionId) {
         rules.becameFull(regionId);
     }
 
-    /** Whether the region lacks a peer and no store fits. */
+    /** Returns whether the region needs a peer but no suitable store exists. */
     public boolean waitsForStores(long regionId) {
         return pending.isForStores(regionId);
     }
 
-    /** How many regions are looked at again before their turn. */
+    /** Returns the number of regions queued for an early check. */
     public int soon() {
         return pending.size();
     }
 
-    /** How many regions lack voters and come before all others. */
+    /** Returns the number of regions in the priority queue, which lack voters. */
     public int urgent() {
         return priorities.all().size();
     }
@@ -323,7 +329,7 @@ public final class RegionCheck {
         return fine;
     }
 
-    /** How many regions were compared with what is asked for, and not just remembered as fine. */
+    /** Returns the number of full region checks so far, excluding cache hits. */
     int fits() {
         return fits;
     }

@@ -20,27 +20,27 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Keeps {@code max-replicas} voters of each region while placement rules are off.
+ * Maintains {@code max-replicas} voters per region while placement rules are disabled.
  *
- * <p>What PD calls the replica checker (pkg/schedule/checker/replica_checker.go).
+ * <p>Corresponds to PD's pkg/schedule/checker/replica_checker.go.
  */
 final class ReplicaChecker {
     static final String NAME = "replica-checker";
 
     private final Cluster cluster;
     private final Waiting waiting;
-    private final LongUnaryOperator onItsWay;
+    private final LongUnaryOperator pendingMib;
 
     /**
-     * @param onItsWay see {@link StorePicker}
+     * @param pendingMib see {@link StorePicker}
      */
-    ReplicaChecker(Cluster cluster, Waiting waiting, LongUnaryOperator onItsWay) {
+    ReplicaChecker(Cluster cluster, Waiting waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         this.waiting = waiting;
-        this.onItsWay = onItsWay;
+        this.pendingMib = pendingMib;
     }
 
-    /** Null when nothing can or need be done. */
+    /** Returns the next operator for the region, or null if none is possible or needed. */
     Operator check(Region region, Trail trail) {
         if (region.leader() == null) {
             trail.passedOver(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
@@ -54,7 +54,7 @@ final class ReplicaChecker {
         return cluster.settings().on(setting);
     }
 
-    /** One look at one region. */
+    /** One check of one region. */
     private final class Repair {
         private final Region region;
         private final Rule rule;
@@ -67,7 +67,7 @@ final class ReplicaChecker {
             this.region = region;
             this.rule = rule;
             this.trail = trail;
-            picker = new StorePicker(cluster, region, rule, false, onItsWay, NAME, trail);
+            picker = new StorePicker(cluster, region, rule, false, pendingMib, NAME, trail);
             for (Peer peer : region.peers()) {
                 Store store = cluster.stores().get(peer.storeId());
                 if (store != null) {
@@ -96,13 +96,13 @@ final class ReplicaChecker {
             if (!on(Setting.ENABLE_REMOVE_DOWN_REPLICA)) {
                 return null;
             }
-            long patience = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
+            long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
             for (Region.DownPeer down : region.downPeers()) {
                 Store store = known(down.peer());
                 if (store == null) {
                     return null;
                 }
-                if (store.silentMillis(cluster.now()) >= patience) {
+                if (store.silentMillis(cluster.now()) >= maxDownMillis) {
                     return replace(store, "down");
                 }
             }
@@ -173,7 +173,10 @@ final class ReplicaChecker {
             return better == null ? null : move("move-to-better-location", old, better);
         }
 
-        /** Null when there is none; the region is looked at again soon if that may change. */
+        /**
+         * Returns the picked store, or null. Queues the region for an early check if a store is
+         * only temporarily unavailable.
+         */
         private Store found(StorePicker.Pick pick) {
             if (pick.occupied()) {
                 waiting.soon(region.id());

@@ -15,40 +15,40 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 
 /**
- * Gives regions the peers that the placement rules ask for. First {@link OrphanRepair} sees to
- * peers that no rule claims, then {@link RuleRepair} to each rule; a rule that cannot be helped
- * does not hold up the next.
+ * Makes regions satisfy their placement rules. {@link OrphanRepair} first handles peers that match
+ * no rule, then {@link RuleRepair} handles each rule. A rule that cannot be repaired does not block
+ * the next rule.
  *
- * <p>What PD calls the rule checker (pkg/schedule/checker/rule_checker.go).
+ * <p>Corresponds to PD's pkg/schedule/checker/rule_checker.go.
  */
 final class RuleChecker {
     static final String NAME = "rule-checker";
 
-    /** After that long without a move, the places that leaders were moved to count as new. */
+    /** The counts in {@link #leaderMoves} are reset after this time without a leader move. */
     private static final long LEADER_MOVES_MILLIS = 300_000;
 
     private final Cluster cluster;
     private final Waiting waiting;
-    private final LongUnaryOperator onItsWay;
+    private final LongUnaryOperator pendingMib;
 
-    /** How many leaders were moved to a store because their own store goes away. */
+    /** The number of leaders moved to each store because their peers were being replaced. */
     private final Map<Long, Integer> leaderMoves = new HashMap<>();
 
     private long lastLeaderMove;
 
-    /** When a region last got a full peer in place of a witness. */
+    /** The time at which a witness of each region last became a full peer. */
     private final Map<Long, Long> fullPeers = new HashMap<>();
 
     /**
-     * @param onItsWay see {@link StorePicker}
+     * @param pendingMib see {@link StorePicker}
      */
-    RuleChecker(Cluster cluster, Waiting waiting, LongUnaryOperator onItsWay) {
+    RuleChecker(Cluster cluster, Waiting waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         this.waiting = waiting;
-        this.onItsWay = onItsWay;
+        this.pendingMib = pendingMib;
     }
 
-    /** Null when nothing can or need be done. */
+    /** Returns the next operator for the region, or null if none is possible or needed. */
     Operator check(Region region, RegionFit fit, Trail trail) {
         if (region.leader() == null) {
             trail.passedOver(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
@@ -84,14 +84,14 @@ final class RuleChecker {
             }
         }
         if (atRisk) {
-            // PD would go on, and leave a region that cannot write.
+            // PD would run the operator anyway and leave the region unable to write.
             trail.passedOver(NAME, Reason.REGION_AT_RISK, region.id(), 0);
             return orphans.removeLost();
         }
         return null;
     }
 
-    /** No store was found for the region. */
+    /** Records that no target store was found for the region. */
     void noStore(Region region, StorePicker.Pick pick) {
         if (pick.occupied()) {
             waiting.soon(region.id());
@@ -101,7 +101,7 @@ final class RuleChecker {
     }
 
     StorePicker picker(Region region, Rule rule, boolean witness, Trail trail) {
-        return new StorePicker(cluster, region, rule, witness, onItsWay, NAME, trail);
+        return new StorePicker(cluster, region, rule, witness, pendingMib, NAME, trail);
     }
 
     int leaderMovesTo(long storeId) {
@@ -113,7 +113,10 @@ final class RuleChecker {
         lastLeaderMove = cluster.now();
     }
 
-    /** A witness of the region has become a full peer: it stays one for a while. */
+    /**
+     * Records that a witness of the region became a full peer, which blocks switching back for
+     * {@code switch-witness-interval}.
+     */
     void becameFull(long regionId) {
         long oldest = cluster.now() - cluster.settings().millis(Setting.SWITCH_WITNESS_INTERVAL);
         fullPeers.values().removeIf(at -> at < oldest);

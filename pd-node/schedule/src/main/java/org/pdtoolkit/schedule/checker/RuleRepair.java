@@ -23,8 +23,8 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Gives one region what its rules lack, one thing at a time: missing peers first, then those that
- * are lost or have to go, then wrong roles, last better places.
+ * Repairs one region against its placement rules, one operator at a time. The order is: add missing
+ * peers, replace down or offline peers, fix roles, and improve isolation.
  */
 final class RuleRepair {
     private final Cluster cluster;
@@ -54,9 +54,9 @@ final class RuleRepair {
     }
 
     /**
-     * Null when the rule has what it asks for.
+     * Returns the next operator for the rule, or null if the rule needs no repair.
      *
-     * @throws OperatorRefused if it has not, but cannot be helped now
+     * @throws OperatorRefused if the rule needs a repair that is not possible now
      */
     Operator repair(RuleFit served) {
         if (served.peers().size() < served.rule().count()) {
@@ -92,7 +92,7 @@ final class RuleRepair {
             return addTo(served.rule(), pick.store());
         }
         checker.noStore(region, pick);
-        // A store that only this rule wants may be taken by a peer that could be elsewhere as well.
+        // A store that this rule needs may hold a peer of another rule, which could move elsewhere.
         for (Peer peer : region.peers()) {
             RuleFit other = fit.on(peer.storeId());
             if (other != null
@@ -122,8 +122,8 @@ final class RuleRepair {
     private Operator repairLost(RuleFit served, Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         if (region.down(peer.id()) != null) {
-            long patience = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
-            if (store.silentMillis(cluster.now()) >= patience) {
+            long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
+            if (store.silentMillis(cluster.now()) >= maxDownMillis) {
                 return replace(served, peer, "down");
             }
             Peer witness = witnesses && !peer.isLearner() ? liveWitness(peer) : null;
@@ -150,7 +150,10 @@ final class RuleRepair {
         return null;
     }
 
-    /** Queries wait for a new TiFlash replica, no query waits for a store that goes away. */
+    /**
+     * Adds a missing TiFlash learner. This precedes replacing an offline peer, because queries wait
+     * for the TiFlash replica but not for the offline store.
+     */
     private Operator addTiFlashLearner() {
         for (RuleFit served : fit.rules()) {
             Rule rule = served.rule();
@@ -169,12 +172,13 @@ final class RuleRepair {
     }
 
     /**
-     * @param why a part of the description: {@code down}, {@code offline} or {@code swap-fit}
+     * @param why the cause in the operator description: {@code down}, {@code offline} or {@code
+     *     swap-fit}
      */
     private Operator replace(RuleFit served, Peer peer, String why) {
         Rule rule = served.rule();
         Store store = cluster.stores().get(peer.storeId());
-        // A witness needs no data, so it is there at once; it becomes a full peer later.
+        // A witness needs no data and is ready immediately. It becomes a full peer later.
         boolean fast =
                 witnesses && !store.info().tiflash() && (why.equals("down") || rule.witness());
         StorePicker.Pick pick = picker(rule, fast).toReplace(served.stores(), store.id());
@@ -209,8 +213,9 @@ final class RuleRepair {
     }
 
     /**
-     * Who leads while the leader's peer is replaced: where the fewest leaders went lately, so that
-     * the store that goes away need not send all the snapshots. The leader itself is one of them.
+     * Chooses the leader for the time that the current leader's peer is replaced. Picks the store
+     * that recently received the fewest leaders, so that the outgoing store does not send all the
+     * snapshots. The current leader is also a candidate.
      */
     private Peer nextLeader(Peer leader) {
         Peer next = null;
@@ -280,7 +285,7 @@ final class RuleRepair {
                 return Orders.transferLeader(cluster, region, description, peer.storeId());
             }
         }
-        throw new OperatorRefused("no peer may lead");
+        throw new OperatorRefused("no peer can become the leader");
     }
 
     private Operator switchWitness(String description, Peer peer, boolean witness) {
@@ -316,7 +321,10 @@ final class RuleRepair {
                         Kind.REPLICA);
     }
 
-    /** Stores of the region whose peers do the same work, whichever rule they serve. */
+    /**
+     * Returns the region's stores that have the same engine as {@code like} and match any rule with
+     * the same role as {@code rule}.
+     */
     private List<Store> comparable(Rule rule, Store like) {
         List<Store> stores = new ArrayList<>();
         for (Peer peer : region.peers()) {

@@ -17,28 +17,34 @@ import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Splits regions where labels or placement rules change inside their keys. */
+/** Splits regions that span a boundary of region labels or placement rules. */
 final class SplitChecker {
     static final String NAME = "split-checker";
 
     /**
-     * How long a region that its store would not split at its labels is left whole. Until then the
-     * other checkers have their turn: a store that cannot split must not keep a region from being
-     * repaired. Where placement rules change inside a region, no repair is possible before a split.
+     * The delay before a failed split at label boundaries is retried. The other checkers run in the
+     * meantime, so that a store that cannot split does not block repairs. Splits at rule boundaries
+     * have no delay, because no repair is possible before them.
      */
     private static final long RETRY_MILLIS = 600_000;
 
-    /** A store that can split at a key does so within a second, and has been asked twice by now. */
+    /**
+     * The time after which a split counts as ignored. A working store splits within a second, and
+     * the command has been sent twice by then.
+     */
     private static final long PATIENCE_MILLIS = 10_000;
 
     private static final String AT_LABELS = "labeler-split-region";
 
-    /** Keys in one command. Of more, every n-th is taken, and the parts are split in turn. */
+    /**
+     * The maximum number of split keys per command. With more keys, every n-th key is used and the
+     * resulting regions are split later.
+     */
     static final int KEYS_MAX = 4_096;
 
     private final Cluster cluster;
 
-    /** When regions could not be split, the oldest first. */
+    /** The time of each region's failed split, oldest first. */
     private final Map<Long, Long> failures = new LinkedHashMap<>();
 
     SplitChecker(Cluster cluster) {
@@ -54,13 +60,19 @@ final class SplitChecker {
         failures.put(regionId, cluster.now());
     }
 
-    /** Whether a running operator is a split at labels that its store does not seem to make. */
+    /**
+     * Returns whether the running operator is a split at label boundaries that the store appears to
+     * ignore.
+     */
     boolean isIgnored(Operator running) {
         return running.description().equals(AT_LABELS)
                 && cluster.now() - running.startedAt() >= PATIENCE_MILLIS;
     }
 
-    /** Null when the region is all of one kind, or could not be split at its labels just now. */
+    /**
+     * Returns the split operator, or null if the region spans no boundary or its split at label
+     * boundaries failed recently.
+     */
     Operator check(Region region, Trail trail) {
         if (cluster.labels().splits(region.span())) {
             Long failed = failures.get(region.id());

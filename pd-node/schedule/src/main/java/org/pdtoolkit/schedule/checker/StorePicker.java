@@ -16,79 +16,81 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Chooses where a region's peers come to and go from, for what one rule asks.
+ * Selects source and target stores for the peers of a region under one placement rule.
  *
- * <p>A new place is found in two stages. The first asks only what lasts, and keeps the stores that
- * are furthest from the other peers. The second drops those that are occupied or out of touch. When
- * nothing is left then, the region waits: a worse place would only be left again soon.
+ * <p>Target selection has two stages. The first applies only long-term filters and keeps the stores
+ * with the best isolation. The second drops busy and disconnected stores. If no store remains, the
+ * region waits, because a peer in a worse location would soon be moved again.
  */
 final class StorePicker {
     /**
-     * @param store null when there is none
-     * @param occupied whether there will be one when the state of some store passes
+     * @param store the selected store, or null if there is none
+     * @param occupied whether a suitable store exists but is temporarily unavailable
      */
     record Pick(Store store, boolean occupied) {
         static final Pick NONE = new Pick(null, false);
         static final Pick LATER = new Pick(null, true);
     }
 
-    /** For {@link #find}: any place will do. */
+    /** The isolation threshold for {@link #find} that accepts every store. */
     private static final double ANYWHERE = -1;
 
     private final Cluster cluster;
     private final Region region;
     private final Rule rule;
     private final boolean witness;
-    private final LongUnaryOperator onItsWay;
+    private final LongUnaryOperator pendingMib;
     private final String checker;
     private final Trail trail;
 
     /**
-     * @param witness whether the peer is to be one: it needs no data, so no limits are asked
-     * @param onItsWay MiB that other operators bring to a store. Many regions are repaired at the
-     *     same time: else all would choose the store that was emptiest before, and leave it again
+     * @param witness whether the new peer is a witness, which needs no data and is exempt from
+     *     store limits
+     * @param pendingMib returns the MiB that running operators will add to a store. Without it,
+     *     concurrent repairs would all choose the emptiest store, and their peers would later be
+     *     moved again
      */
     StorePicker(
             Cluster cluster,
             Region region,
             Rule rule,
             boolean witness,
-            LongUnaryOperator onItsWay,
+            LongUnaryOperator pendingMib,
             String checker,
             Trail trail) {
         this.cluster = cluster;
         this.region = region;
         this.rule = rule;
         this.witness = witness;
-        this.onItsWay = onItsWay;
+        this.pendingMib = pendingMib;
         this.checker = checker;
         this.trail = trail;
     }
 
     /**
-     * A store for one more peer.
+     * Selects a store for an additional peer.
      *
-     * @param others those that hold the peers to keep away from
+     * @param others the stores of the peers from which the new peer should be isolated
      */
     Pick toAdd(List<Store> others) {
         return find(others, others, ANYWHERE);
     }
 
-    /** A store in place of {@code old}, which cannot stay; the new place may be worse. */
+    /** Selects a store to replace {@code old}, even if the isolation gets worse. */
     Pick toReplace(List<Store> all, long old) {
         List<Store> others = without(all, old);
-        // A lone peer moves away from where it is; nothing forces it to.
+        // For a single peer, prefer a store far from the current one, but do not require it.
         return find(others.isEmpty() ? all : others, others, ANYWHERE);
     }
 
-    /** A store that is further from the others than {@code old} is. */
+    /** Selects a store with better isolation than {@code old}. */
     Pick toImprove(List<Store> all, Store old) {
         List<Store> others = without(all, old.id());
         boolean shares = false;
         for (Store other : others) {
             shares |= Isolation.firstDifference(old, other, rule.locationLabels()) != 0;
         }
-        // Most regions are as far apart as can be; then no store need be looked at.
+        // Most regions already have the best possible isolation, so skip the scan of all stores.
         return shares
                 ? find(others, others, Isolation.towards(old, others, rule.locationLabels()))
                 : Pick.NONE;
@@ -149,7 +151,7 @@ final class StorePicker {
                         store, isolated, rule.locationLabels(), rule.isolationLevel())) {
             return Reason.STORE_NOT_MATCH_ISOLATION;
         }
-        // With placement rules off, labels keep no store away.
+        // Label constraints apply only if placement rules are enabled.
         boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
         return !ruled || rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
     }
@@ -170,16 +172,16 @@ final class StorePicker {
     }
 
     /**
-     * The store that the region loses least by: of those in the most crowded place, the fullest.
-     * Null when all are occupied.
+     * Selects the store to remove a peer from: the fullest of the least isolated stores. Returns
+     * null if all stores are temporarily unavailable.
      */
     Store toRemove(List<Store> stores) {
         return fullest(crowded(free(stores), stores));
     }
 
     /**
-     * As {@link #toRemove}, but the place decides before the state: when all stores in the most
-     * crowded place are occupied, it is one of them.
+     * Like {@link #toRemove}, but ranks isolation before availability: if all the least isolated
+     * stores are temporarily unavailable, still returns one of them.
      */
     Pick toLeave(List<Store> stores) {
         List<Store> crowded = crowded(stores, stores);
@@ -228,7 +230,7 @@ final class StorePicker {
     }
 
     private double score(Store store) {
-        return Scores.region(cluster, store, onItsWay.applyAsLong(store.id()));
+        return Scores.region(cluster, store, pendingMib.applyAsLong(store.id()));
     }
 
     private Priority priority() {

@@ -1,13 +1,16 @@
 package org.pdtoolkit.schedule.checker;
 
-/** Where a checker leaves regions that it cannot help now. */
+/** Receives the regions that a checker cannot repair now. */
 interface Waiting {
-    /** A store will be free soon: the region is looked at again on every tick for a while. */
+    /**
+     * Queues the region for a recheck on every tick for a limited time, because a store will soon
+     * be available.
+     */
     void soon(long regionId);
 
-    /** No store fits: the region waits until the cluster changes. */
+    /** Records that no suitable store exists, so the region must wait for a cluster change. */
     void forStores(long regionId);
 
-    /** Something is done for the region. */
+    /** Records that the region no longer waits for a store. */
     void noLonger(long regionId);
 }

@@ -1,9 +1,9 @@
 /**
- * Looks at every region again and again, and orders what it needs: the replicas that rules ask for,
- * a split at a border, a merge with a neighbour.
+ * Checkers scan all regions continuously and create operators to repair replicas, split regions at
+ * rule and label boundaries, and merge small regions.
  *
- * <p>Start with {@link org.pdtoolkit.schedule.checker.RegionCheck}, which says what is done for one
- * region or why nothing is, then {@link org.pdtoolkit.schedule.checker.Patrol}, which decides when.
- * May import {@code operator} and all below it.
+ * <p>Start with {@link org.pdtoolkit.schedule.checker.RegionCheck}, which checks one region, then
+ * read {@link org.pdtoolkit.schedule.checker.Patrol}, which decides when each region is checked.
+ * This package may import {@code operator} and the packages below it.
  */
 package org.pdtoolkit.schedule.checker;

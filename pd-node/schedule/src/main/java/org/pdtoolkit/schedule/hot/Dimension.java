@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What load is measured in. The texts are those of PD's configuration. */
+/**
+ * The dimensions in which load is measured. Their lower-case names are used in PD's configuration.
+ */
 public enum Dimension {
     BYTE,
     KEY,
     QUERY,
-    /** Percent of a core; for reads only. */
+    /** CPU usage in percent of a core. Reported for reads only. */
     CPU;
 
     public static final List<Dimension> ALL = List.of(values());

@@ -10,29 +10,29 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Hot parts of regions. Stores that divide their regions into buckets report the load of each; with
- * it a region can be split where half of its load is.
+ * Caches the hot buckets of regions. Stores that divide regions into buckets report the load of
+ * each bucket, which allows a region to be split where its load is halved.
  *
- * <p>Only hot buckets are kept, and what they have been through goes on in other buckets with the
- * same keys, so that a split or a merge of regions changes nothing.
+ * <p>Only hot buckets are cached. A new bucket inherits the hot degree of the buckets that it
+ * overlaps, so the statistics survive region splits and merges.
  *
  * <p>Thread: the owner of the cluster.
  */
 public final class HotBuckets {
     private static final int DEGREE_MAX = 20;
 
-    /** More are not remembered. */
+    /** The maximum number of cached buckets. */
     private static final int KEPT_MAX = 100_000;
 
-    /** Stores report every ten seconds. */
+    /** A bucket expires after this time without a report. Stores report every ten seconds. */
     private static final long EXPIRY_MILLIS = 180_000;
 
     private static final long PERIOD_MILLIS = 10_000;
 
     /**
-     * What was read and written in a part of a region.
+     * The read and write load of a bucket.
      *
-     * @param reads in whole numbers, as are the next one
+     * @param reads the read load; both loads are whole numbers
      */
     public record Load(Loads reads, Loads writes) {
         private Load perSecond(long millis) {
@@ -41,7 +41,7 @@ public final class HotBuckets {
                     reads.times(factor).each(Math::floor), writes.times(factor).each(Math::floor));
         }
 
-        /** Queries are not looked at: PD does not do so either. */
+        /** Returns whether the byte or key rate is hot. Queries are ignored, as in PD. */
         private boolean hot() {
             return above(reads, Traffic.READ.leastRates())
                     || above(writes, Traffic.WRITE.leastRates());
@@ -57,15 +57,16 @@ public final class HotBuckets {
     }
 
     /**
-     * A hot part of a region.
+     * A hot bucket of a region.
      *
-     * @param degree in how many reports more it was hot than cold
-     * @param rates a second
+     * @param degree the hot degree: the number of hot reports minus the number of cold reports
+     * @param rates the load per second
      */
     public record Bucket(long regionId, KeySpan span, int degree, Load rates) {}
 
     /**
-     * @param middle the border in the middle of all buckets of the region; null for none
+     * @param middle the middle bucket boundary of the region, or null if the region has only one
+     *     bucket
      */
     private record Known(Bucket bucket, Bytes middle, long at) {
         KeySpan span() {
@@ -83,7 +84,7 @@ public final class HotBuckets {
 
     private final LongSupplier now;
 
-    /** By their first keys. They do not overlap. */
+    /** The buckets, keyed by start key. They do not overlap. */
     private final TreeMap<Bytes, Known> buckets = new TreeMap<>();
 
     private long reportedAt = Long.MIN_VALUE;
@@ -93,16 +94,20 @@ public final class HotBuckets {
     }
 
     /**
-     * Takes in what a region's leader reports of its buckets.
+     * Processes a bucket report from a region's leader.
      *
-     * @param borders one more than buckets, rising
-     * @param amounts of each bucket, since the report before
-     * @param millis how long that was; 0: as usual
+     * @param borders the bucket boundaries in ascending order, one more than the number of buckets
+     * @param amounts the load of each bucket since the previous report
+     * @param millis the time since the previous report, or 0 for the default period
      */
     public void reported(long regionId, List<Bytes> borders, List<Load> amounts, long millis) {
         if (amounts.isEmpty() || borders.size() != amounts.size() + 1) {
             throw new IllegalArgumentException(
-                    borders.size() + " borders do not fit " + amounts.size() + " buckets");
+                    borders.size()
+                            + " bucket keys do not match "
+                            + amounts.size()
+                            + " buckets: expected at least one bucket, and one more key than"
+                            + " buckets");
         }
         reportedAt = now.getAsLong();
         KeySpan region = new KeySpan(borders.get(0), borders.get(borders.size() - 1));
@@ -127,7 +132,7 @@ public final class HotBuckets {
         }
     }
 
-    /** Of a bucket that reaches beyond a region, the rest stays. */
+    /** Keeps the parts of a bucket that lie outside the reported region. */
     private void keepOutside(Known known, KeySpan region) {
         Bytes start = known.span().start();
         Bytes end = known.span().end();
@@ -153,15 +158,15 @@ public final class HotBuckets {
         return found;
     }
 
-    /** Whether stores divide their regions at all. */
+    /** Returns whether any store has reported buckets recently. */
     public boolean inUse() {
         return reportedAt != Long.MIN_VALUE && now.getAsLong() - reportedAt < EXPIRY_MILLIS;
     }
 
     /**
-     * All hot buckets, region by region in the order of their keys.
+     * Returns the hot buckets grouped by region id, each list in key order.
      *
-     * @param degreeMin those below it do not count yet
+     * @param degreeMin the minimum hot degree
      */
     public Map<Long, List<Bucket>> all(long degreeMin) {
         Map<Long, List<Bucket>> all = new TreeMap<>(Long::compareUnsigned);
@@ -174,7 +179,7 @@ public final class HotBuckets {
         return all;
     }
 
-    /** The hot buckets of one region, in the order of their keys. */
+    /** Returns the hot buckets of one region, in key order. */
     public List<Bucket> of(Region region, long degreeMin) {
         return overlapping(region.span()).stream()
                 .map(Known::bucket)
@@ -182,7 +187,7 @@ public final class HotBuckets {
                 .toList();
     }
 
-    /** A key in the middle of the region's data; null when unknown. */
+    /** Returns a key in the middle of the region's data, or null if none is known. */
     public Bytes middle(Region region) {
         for (Known known : overlapping(region.span())) {
             if (known.middle != null
@@ -194,7 +199,7 @@ public final class HotBuckets {
         return null;
     }
 
-    /** Forgets what is no longer reported. */
+    /** Removes expired buckets. */
     void tidy() {
         long time = now.getAsLong();
         buckets.values().removeIf(known -> time - known.at() >= EXPIRY_MILLIS);

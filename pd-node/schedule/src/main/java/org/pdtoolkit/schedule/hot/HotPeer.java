@@ -4,10 +4,10 @@ import java.util.List;
 import org.pdtoolkit.schedule.region.Peer;
 
 /**
- * A peer that is or was hot a short time ago, with what it carries of one kind of traffic.
+ * The read or write statistics of a peer that is or recently was hot.
  *
- * <p>Its degree rises with every interval in which it is hot and falls with every other one. A peer
- * that has just cooled down is not forgotten at once, or a pause of a minute would make it new.
+ * <p>The hot degree rises in each hot interval and falls in each cold interval. A peer that cools
+ * down stays cached for a while, so that a one-minute pause does not reset its statistics.
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -19,29 +19,29 @@ public final class HotPeer {
     private final long storeId;
     private final RecentRates rates;
 
-    /** Those of the region at the last report. */
+    /** The region's peers at the last heartbeat. */
     private List<Peer> peers = List.of();
 
     private boolean leads;
     private int degree;
     private int patience;
 
-    /** Whether a new peer of the region may take over what is known of this one. */
+    /** Whether a new peer of the region may inherit these statistics. */
     private boolean settled;
 
-    /** Whether the store has left it out of its last heartbeat. */
+    /** Whether the store's last heartbeat omitted this peer. */
     private boolean unreported;
 
     private long leaderMovedAt = NEVER;
     private long updatedAt;
 
-    // Since the degree was last judged.
+    // The load accumulated since the hot degree was last updated.
     private Loads amounts = Loads.NONE;
     private long seconds;
 
     /**
-     * @param fromNowOn whether its first report covers a whole interval; else it has to prove
-     *     itself
+     * @param fromNowOn whether the first heartbeat covers a full interval; if not, the anti-count
+     *     starts at 0
      */
     HotPeer(Traffic traffic, long regionId, long storeId, boolean fromNowOn) {
         this.traffic = traffic;
@@ -64,7 +64,7 @@ public final class HotPeer {
         seconds = other.seconds;
     }
 
-    /** The region has a new peer: it will carry what this one does. */
+    /** Returns a copy of these statistics for a new peer of the region on another store. */
     HotPeer successor(long newStoreId) {
         return new HotPeer(this, newStoreId);
     }
@@ -73,13 +73,13 @@ public final class HotPeer {
         return settled && peers.stream().noneMatch(peer -> peer.storeId() == newStoreId);
     }
 
-    /** Takes over who is in the region and who leads it. */
+    /** Updates the region's peers and whether this peer is the leader. */
     void follow(List<Peer> regionPeers, long leaderStore) {
         peers = regionPeers;
         leads = storeId == leaderStore;
     }
 
-    /** There was a report that this peer could have been in. */
+    /** Records the time of a heartbeat that covers this peer, even if the heartbeat omitted it. */
     void heard(long now) {
         updatedAt = now;
     }
@@ -90,10 +90,10 @@ public final class HotPeer {
     }
 
     /**
-     * Counts a report in.
+     * Adds the load of one heartbeat.
      *
-     * @param thresholds of the store: at one of these rates a peer is hot
-     * @return whether the peer has been cold for so long that it is to be forgotten
+     * @param thresholds the store's hot thresholds; a peer that reaches any of them is hot
+     * @return whether the peer has been cold long enough to be removed from the cache
      */
     boolean add(Loads more, long moreSeconds, Loads thresholds, boolean reported) {
         rates.add(more, moreSeconds);
@@ -116,17 +116,17 @@ public final class HotPeer {
         return traffic;
     }
 
-    /** Unsigned. */
+    /** Returns the region id (unsigned). */
     public long regionId() {
         return regionId;
     }
 
-    /** Unsigned. */
+    /** Returns the store id (unsigned). */
     public long storeId() {
         return storeId;
     }
 
-    /** Stores of all peers of the region. */
+    /** Returns the store ids of all peers of the region. */
     public List<Long> stores() {
         return peers.stream().map(Peer::storeId).toList();
     }
@@ -135,32 +135,38 @@ public final class HotPeer {
         return leads;
     }
 
-    /** In how many intervals more it was hot than cold. */
+    /** Returns the hot degree: the number of hot intervals minus the number of cold intervals. */
     public int degree() {
         return degree;
     }
 
-    /** For how many intervals without load it is still remembered: PD calls it the anti-count. */
+    /**
+     * Returns PD's anti-count: the number of cold intervals left until the peer is removed from the
+     * cache.
+     */
     public int patience() {
         return patience;
     }
 
-    /** Rates a second, as whole numbers. */
+    /** Returns the rates per second, rounded to whole numbers. */
     public Loads loads() {
         return rates.get().each(Math::round);
     }
 
-    /** Monotonic milliseconds of the last report. */
+    /** Returns the time of the last heartbeat, in monotonic milliseconds. */
     public long updatedAt() {
         return updatedAt;
     }
 
-    /** Whether it is hot without a doubt: for long enough, and without a pause. */
+    /** Returns whether the peer has reached {@code degreeMin} and has not cooled down recently. */
     boolean steady(long degreeMin) {
         return degree >= degreeMin && !unreported && patience == traffic.patience();
     }
 
-    /** Whether the leader moved so lately that the loads may still be those from before. */
+    /**
+     * Returns whether the leader was transferred so recently that the loads may predate the
+     * transfer.
+     */
     public boolean resting(long now, long restingIntervals) {
         return leaderMovedAt != NEVER
                 && now - leaderMovedAt < restingIntervals * traffic.intervalSeconds() * 1_000;

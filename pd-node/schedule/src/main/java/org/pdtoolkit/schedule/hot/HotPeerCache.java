@@ -12,40 +12,41 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * The hot peers of all stores for one kind of traffic. Nothing is kept of a region that is cold,
- * and a report of one costs a look into a map.
+ * Caches the hot peers of all stores, for either reads or writes. Cold regions are not cached, and
+ * their heartbeats cost one map lookup.
  *
- * <p>The rules are those of PD's {@code pkg/statistics/hot_peer_cache.go}, with two differences: a
- * store's peers are limited in number, and a moved leader is noticed once.
+ * <p>The rules follow PD's {@code pkg/statistics/hot_peer_cache.go}, with two differences: the
+ * number of peers per store is limited, and each leader transfer is detected only once.
  */
 final class HotPeerCache {
     private final Traffic traffic;
     private final TreeMap<Long, StorePeers> stores = new TreeMap<>(Long::compareUnsigned);
 
-    /** By the ids of the regions; the same peers as in {@link #stores}. */
+    /** The same peers as in {@link #stores}, keyed by region id. */
     private final Map<Long, List<HotPeer>> regions = new HashMap<>();
 
-    private int most;
+    private int capacity;
 
     /**
-     * @param most so many peers of each store are kept, or for some seconds twice as many
+     * @param capacity the maximum number of peers per store; the cache may briefly hold twice as
+     *     many
      */
-    HotPeerCache(Traffic traffic, int most) {
+    HotPeerCache(Traffic traffic, int capacity) {
         this.traffic = traffic;
-        this.most = most;
+        this.capacity = capacity;
     }
 
     void most(int peers) {
-        most = peers;
+        capacity = peers;
     }
 
-    /** Of a store, in the order in which they became hot. */
+    /** Returns the store's hot peers, in the order in which they became hot. */
     Collection<HotPeer> on(long storeId) {
         StorePeers peers = stores.get(storeId);
         return peers == null ? List.of() : peers.all();
     }
 
-    /** Null when the peer is not hot. */
+    /** Returns the peer's statistics, or null if the peer is not hot. */
     HotPeer get(long regionId, long storeId) {
         StorePeers peers = stores.get(storeId);
         return peers == null ? null : peers.get(regionId);
@@ -60,7 +61,7 @@ final class HotPeerCache {
         return false;
     }
 
-    /** Forgets peers that are no longer in their region. */
+    /** Removes cached peers that no longer belong to the region. */
     void follow(Region region) {
         List<HotPeer> known = regions.isEmpty() ? null : regions.get(region.id());
         if (known != null) {
@@ -72,17 +73,17 @@ final class HotPeerCache {
         }
     }
 
-    /** Whether such a report changes nothing: the region is cold and stays so. */
+    /** Returns whether a heartbeat can be ignored because the region is neither cached nor hot. */
     boolean ignores(long regionId, Loads amounts, long seconds) {
         return !amounts.times(1.0 / seconds).reaches(traffic.leastRates())
                 && (regions.isEmpty() || !regions.containsKey(regionId));
     }
 
     /**
-     * Takes in what peers of a region carry.
+     * Updates the statistics of the reported peers of a region.
      *
-     * @param amounts of each of them
-     * @param seconds in which they came together
+     * @param amounts the load of each peer
+     * @param seconds the interval over which the load accumulated
      */
     void report(Region region, List<Peer> reported, Loads amounts, long seconds, long now) {
         if (ignores(region.id(), amounts, seconds)) {
@@ -110,7 +111,8 @@ final class HotPeerCache {
             if (moved) {
                 peer.leaderMoved(peer.storeId() == leader, now);
             }
-            // What a new leader first reports was in part counted by the old one already.
+            // Skip the first write load from a new leader, because the old leader has already
+            // reported part of it.
             if (!(moved && traffic == Traffic.WRITE)
                     && peer.add(amounts, seconds, thresholds(peer.storeId(), now), true)) {
                 remove(peer);
@@ -122,7 +124,9 @@ final class HotPeerCache {
         return peer.leads() && peer.storeId() != leaderStore;
     }
 
-    /** A peer that becomes hot now, or takes the place of one that was; else null. */
+    /**
+     * Caches and returns a peer that has become hot or replaces a hot peer. Returns null otherwise.
+     */
     private HotPeer discover(
             Region region, Peer peer, List<HotPeer> before, Loads rates, long seconds, long now) {
         HotPeer found = null;
@@ -137,7 +141,7 @@ final class HotPeerCache {
         }
         if (found != null) {
             StorePeers store = store(peer.storeId(), now);
-            if (store.all().size() >= 2 * most) {
+            if (store.all().size() >= 2 * capacity) {
                 shrink(store);
             }
             store.put(found);
@@ -156,8 +160,8 @@ final class HotPeerCache {
     }
 
     /**
-     * Lets the peers cool down that a store has left out of its report. It tells the hottest ones
-     * only, so that a peer may have carried up to as much as makes it hot.
+     * Cools down the cached peers that a store heartbeat omits. Stores report only their hottest
+     * peers, so an omitted peer is assumed to have the threshold load.
      */
     void unreported(long storeId, Set<Long> reportedRegions, long seconds, long now) {
         for (HotPeer peer : List.copyOf(on(storeId))) {
@@ -190,13 +194,13 @@ final class HotPeerCache {
     }
 
     private void shrink(StorePeers store) {
-        store.shrink(most).forEach(this::forget);
+        store.shrink(capacity).forEach(this::forget);
     }
 
     /**
-     * Forgets what is out of date, and the coolest peers where there are too many.
+     * Removes expired peers, and the coldest peers of stores that have too many.
      *
-     * @param alive whether a store still is in the cluster
+     * @param alive tests whether a store is still in the cluster
      */
     void tidy(LongPredicate alive, long now) {
         for (Map.Entry<Long, StorePeers> store : List.copyOf(stores.entrySet())) {

@@ -22,18 +22,20 @@ import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * Which peers carry much more load than others, and how much each store carries. Region heartbeats
- * tell the writes, store heartbeats the reads.
+ * Tracks hot peers and the load of each store. Writes come from region heartbeats, and reads from
+ * store heartbeats.
  *
- * <p>Everything but the hot region scheduler leaves hot regions where they are.
+ * <p>Only the hot region scheduler moves hot regions; other scheduling skips them.
  *
- * <p>Thread: the owner of the cluster, also for the objects that are returned.
+ * <p>Thread: the owner of the cluster, also for the returned objects.
  */
 public final class HotPeers {
-    /** A rate over a shorter time says nothing. */
+    /** The minimum heartbeat interval that gives a meaningful rate. */
     private static final long INTERVAL_SECONDS_MIN = 3;
 
-    /** So many hot peers are kept of each store, or more if the scheduler looks at more. */
+    /**
+     * The minimum cache capacity per store. The scheduler's {@code max-peer-number} can raise it.
+     */
     private static final int KEPT_MIN = 1_000;
 
     private static final long TIDY_MILLIS = 30_000;
@@ -48,7 +50,7 @@ public final class HotPeers {
     private long tidiedAt;
 
     /**
-     * @param now monotonic milliseconds
+     * @param now the monotonic clock, in milliseconds
      */
     public HotPeers(
             RegionIndex regions, StoreTable stores, Supplier<Settings> settings, LongSupplier now) {
@@ -62,23 +64,23 @@ public final class HotPeers {
         }
     }
 
-    /** Hot parts of regions. */
+    /** Returns the hot bucket cache. */
     public HotBuckets buckets() {
         return buckets;
     }
 
     /**
-     * Sets how many hot peers of each store are worth keeping.
+     * Sets the number of hot peers to cache per store.
      *
-     * @param peers what is less than 1,000 counts as that
+     * @param peers the capacity; values below 1,000 count as 1,000
      */
     public void keep(int peers) {
         caches.values().forEach(cache -> cache.most(Math.max(KEPT_MIN, peers)));
     }
 
     /**
-     * Takes in what a region's leader has reported. Every report counts, also one that tells
-     * nothing new of the region.
+     * Processes a region heartbeat. Must be called for every heartbeat, even if the region's
+     * metadata is unchanged.
      */
     public void regionReported(Region region) {
         caches.values().forEach(cache -> cache.follow(region));
@@ -96,7 +98,7 @@ public final class HotPeers {
         }
     }
 
-    /** Takes in what a store has reported of itself. */
+    /** Processes a store heartbeat. */
     public void storeReported(long storeId, StoreStats stats) {
         if (!alive(storeId)) {
             return;
@@ -141,39 +143,42 @@ public final class HotPeers {
         return settings.get().count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
     }
 
-    /** Whether any peer of the region has been read or written much for several reports. */
+    /**
+     * Returns whether any peer of the region has been hot for reads or writes over several
+     * heartbeats.
+     */
     public boolean hot(long regionId) {
         long least = degreeMin();
         return caches.get(Traffic.WRITE).hot(regionId, least)
                 || caches.get(Traffic.READ).hot(regionId, least);
     }
 
-    /** What is known of a peer; null when it is not hot. */
+    /** Returns the peer's statistics, or null if the peer is not hot. */
     public HotPeer peer(Traffic traffic, long regionId, long storeId) {
         return caches.get(traffic).get(regionId, storeId);
     }
 
-    /** Those of a store that have been hot for minutes without a break. */
+    /** Returns the store's peers that have been continuously hot for minutes. */
     private List<HotPeer> steadyPeers(Traffic traffic, long storeId) {
-        // Reads have to last as long as writes, but are reported more often.
+        // Reads must stay hot for as long as writes, but are reported more often.
         long least = degreeMin() * traffic.perMinute();
         return caches.get(traffic).on(storeId).stream().filter(p -> p.steady(least)).toList();
     }
 
-    /** How many peers of the store are remembered as hot. */
+    /** Returns the number of cached hot peers of the store. */
     public int count(Traffic traffic, long storeId) {
         return caches.get(traffic).on(storeId).size();
     }
 
     /**
-     * From which rates on a peer of the store is hot: more than the least when the store has many
-     * hot peers.
+     * Returns the rates at which a peer of the store becomes hot. They exceed the minimum rates if
+     * the store has many hot peers.
      */
     public Loads thresholds(Traffic traffic, long storeId) {
         return caches.get(traffic).thresholds(storeId, now.getAsLong());
     }
 
-    /** What is read from or written to a store; none for one that has reported nothing. */
+    /** Returns the store's read or write rates, or zero rates if it has sent no heartbeat. */
     public Loads rates(Traffic traffic, Store store) {
         StoreRates known = rates.get(store.id());
         if (known == null) {
@@ -181,7 +186,8 @@ public final class HotPeers {
         }
         Loads reported = known.get(traffic);
         if (traffic == Traffic.WRITE && store.info().tiflash()) {
-            // What TiFlash reports of its writes is not what its regions report.
+            // TiFlash's own write statistics differ from those of its regions, so use the sum over
+            // its regions.
             Loads summed = known.writesOfRegions();
             return new Loads(summed.bytes(), summed.keys(), reported.queries(), 0);
         }
@@ -189,8 +195,8 @@ public final class HotPeers {
     }
 
     /**
-     * What each store carries with all its peers, in the order of their ids. Removed stores are
-     * left out.
+     * Returns each store's load over all its peers, in store id order. Omits removed stores and
+     * TiFlash compute nodes.
      */
     public List<StoreLoad> asPeers(Traffic traffic) {
         List<StoreLoad> loads = new ArrayList<>();
@@ -201,7 +207,7 @@ public final class HotPeers {
             Loads all = rates(traffic, store);
             Loads counted = all;
             if (traffic == Traffic.WRITE) {
-                // Followers do not answer queries.
+                // Followers do not serve queries.
                 counted = new Loads(all.bytes(), all.keys(), 0, 0);
             } else if (store.info().tiflash()) {
                 counted = Loads.NONE;
@@ -212,8 +218,8 @@ public final class HotPeers {
     }
 
     /**
-     * What each store carries with its leaders, in the order of their ids. Stores that lead nothing
-     * or must not give or take leaders are left out.
+     * Returns each store's leader load, in store id order. Omits removed stores, TiFlash stores,
+     * and stores whose leader transfers are paused.
      */
     public List<StoreLoad> asLeaders(Traffic traffic) {
         List<StoreLoad> loads = new ArrayList<>();
@@ -226,7 +232,8 @@ public final class HotPeers {
                     steadyPeers(traffic, store.id()).stream().filter(HotPeer::leads).toList();
             Loads all = rates(traffic, store);
             if (traffic == Traffic.WRITE) {
-                // A store writes as much for its followers, but that costs less.
+                // Count only the leaders' writes. The store also writes for its followers, but that
+                // costs less.
                 Loads led = StoreLoad.sum(leaders);
                 all = new Loads(led.bytes(), led.keys(), all.queries(), 0);
             }

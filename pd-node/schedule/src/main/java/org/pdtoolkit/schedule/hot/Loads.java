@@ -4,9 +4,9 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * One number for each {@link Dimension}: rates a second, or amounts that came together in a time.
+ * One value per {@link Dimension}: either rates per second or totals over an interval.
  *
- * @param cpu percent of a core; as an amount, times seconds
+ * @param cpu percent of a core; in a total, multiplied by the interval in seconds
  */
 public record Loads(double bytes, double keys, double queries, double cpu) {
     public static final Loads NONE = new Loads(0, 0, 0, 0);
@@ -33,12 +33,12 @@ public record Loads(double bytes, double keys, double queries, double cpu) {
         return new Loads(bytes * factor, keys * factor, queries * factor, cpu * factor);
     }
 
-    /** The smaller one in each dimension. */
+    /** Returns the minimum in each dimension. */
     public Loads min(Loads other) {
         return with(other, Math::min);
     }
 
-    /** The larger one in each dimension. */
+    /** Returns the maximum in each dimension. */
     public Loads max(Loads other) {
         return with(other, Math::max);
     }
@@ -59,7 +59,7 @@ public record Loads(double bytes, double keys, double queries, double cpu) {
                 operation.applyAsDouble(cpu));
     }
 
-    /** Whether it is as large as the other one in any dimension. */
+    /** Returns whether this load reaches the threshold in any dimension. */
     boolean reaches(Loads threshold) {
         return bytes >= threshold.bytes
                 || keys >= threshold.keys
@@ -67,7 +67,7 @@ public record Loads(double bytes, double keys, double queries, double cpu) {
                 || cpu >= threshold.cpu;
     }
 
-    /** How many times the unit it is in the dimension where it is most. */
+    /** Returns the highest ratio of this load to {@code unit} in any dimension. */
     double times(Loads unit) {
         return Math.max(
                 Math.max(bytes / unit.bytes, keys / unit.keys),

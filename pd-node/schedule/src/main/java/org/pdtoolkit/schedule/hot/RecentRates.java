@@ -7,8 +7,9 @@ import java.util.Deque;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Rates without their spikes: each report gives the average over the last interval, and the median
- * of the last five averages counts. Reports may cover more or less time than an interval.
+ * Smooths rates to remove spikes. Each report yields the average over the last interval, and the
+ * result is the median of the last five averages. A report may cover more or less than one
+ * interval.
  */
 final class RecentRates {
     private static final int AVERAGES = 5;
@@ -17,7 +18,10 @@ final class RecentRates {
 
     private final int intervalSeconds;
 
-    /** They cover at least an interval as soon as there are enough; the oldest comes first. */
+    /**
+     * The most recent reports, oldest first. Once enough have arrived, they cover at least one
+     * interval.
+     */
     private final Deque<Report> reports;
 
     private final Deque<Loads> averages;
@@ -47,8 +51,8 @@ final class RecentRates {
     }
 
     /**
-     * @param more what came together in the time
-     * @param moreSeconds above 0
+     * @param more the total load of the report
+     * @param moreSeconds the duration of the report, which must be positive
      */
     void add(Loads more, long moreSeconds) {
         reports.add(new Report(more, moreSeconds));
@@ -62,7 +66,7 @@ final class RecentRates {
         if (seconds < intervalSeconds) {
             return;
         }
-        // The oldest report counts with the part of its time that lies in the interval.
+        // Count only the part of the oldest report that lies within the interval.
         Report oldest = reports.getFirst();
         double before = (double) (seconds - intervalSeconds) / oldest.seconds();
         averages.add(amounts.minus(oldest.amounts().times(before)).times(1.0 / intervalSeconds));
@@ -72,7 +76,7 @@ final class RecentRates {
         median = median(averages);
     }
 
-    /** In each dimension the one in the middle, or the mean of the two there; 0 for none. */
+    /** Returns the median in each dimension, or zeros for an empty collection. */
     static Loads median(Collection<Loads> some) {
         return new Loads(
                 median(some, Loads::bytes),
@@ -95,7 +99,7 @@ final class RecentRates {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** 0 until the reports cover an interval. */
+    /** Returns the smoothed rates, which are 0 until the reports cover an interval. */
     Loads get() {
         return median;
     }

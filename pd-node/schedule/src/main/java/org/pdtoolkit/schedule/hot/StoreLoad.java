@@ -4,17 +4,17 @@ import java.util.List;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * What a store carries of one kind of traffic, either with all its peers or with its leaders.
+ * The read or write load of a store, over either all its peers or only its leaders.
  *
- * @param rates of the whole store
- * @param peers the hot ones among those that count
+ * @param rates the rates of the whole store
+ * @param peers the hot peers or hot leaders
  */
 public record StoreLoad(Store store, Loads rates, List<HotPeer> peers) {
     public StoreLoad {
         peers = List.copyOf(peers);
     }
 
-    /** What the hot peers carry together. */
+    /** Returns the total load of the hot peers. */
     public Loads hotRates() {
         return sum(peers);
     }

@@ -9,14 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The hot peers of one store, and from which rates on others join them. */
+/** The hot peers of one store, and the thresholds at which other peers become hot. */
 final class StorePeers {
-    /** With so many hot peers, only what is about as hot as the last of them joins them. */
+    /**
+     * Once a store has this many hot peers, the thresholds rise to {@link #RANK_PART} of the load
+     * at this rank.
+     */
     private static final int RANK = 60;
 
     private static final double RANK_PART = 0.8;
 
-    /** Shorter than the time between two heartbeats of a store, so that each finds new ones. */
+    /**
+     * How long thresholds are cached. Shorter than the store heartbeat interval, so that each
+     * heartbeat recomputes them.
+     */
     private static final long THRESHOLDS_MILLIS = 8_000;
 
     private final Traffic traffic;
@@ -24,7 +30,7 @@ final class StorePeers {
     private Loads thresholds;
     private long thresholdsAt;
 
-    /** What is cooler does not get in, see {@link #times}. */
+    /** The relative load that a new peer must exceed to be cached; see {@link #times}. */
     private double coolest;
 
     StorePeers(Traffic traffic, long now) {
@@ -33,12 +39,12 @@ final class StorePeers {
         thresholdsAt = now;
     }
 
-    /** In the order in which they became hot. */
+    /** Returns the peers in the order in which they became hot. */
     Collection<HotPeer> all() {
         return Collections.unmodifiableCollection(peers.values());
     }
 
-    /** Null when the region has no hot peer here. */
+    /** Returns the region's hot peer on this store, or null if there is none. */
     HotPeer get(long regionId) {
         return peers.get(regionId);
     }
@@ -78,7 +84,7 @@ final class StorePeers {
         return rates[rates.length - RANK];
     }
 
-    /** Whether a peer with these rates is hot enough to be remembered. */
+    /** Returns whether a peer with these rates is hot enough to be cached. */
     boolean admits(Loads rates, long now) {
         return rates.reaches(thresholds(now)) && times(rates) > coolest;
     }
@@ -88,9 +94,9 @@ final class StorePeers {
     }
 
     /**
-     * Keeps the hottest ones only, if there are too many.
+     * Evicts the coldest peers until at most {@code most} remain.
      *
-     * @return those that had to go
+     * @return the evicted peers
      */
     List<HotPeer> shrink(int most) {
         coolest = 0;

@@ -6,9 +6,9 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.store.StoreReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-/** How much is read from and written to a store as a whole. */
+/** The total read and write rates of a store. */
 final class StoreRates {
-    /** Stores report every ten seconds, whatever the traffic. */
+    /** The store heartbeat interval, which applies to both reads and writes. */
     private static final int INTERVAL_SECONDS = 10;
 
     private static final long SAMPLE_MILLIS = 30_000;
@@ -17,7 +17,7 @@ final class StoreRates {
     private final RecentRates reads = new RecentRates(INTERVAL_SECONDS);
     private final RecentRates writes = new RecentRates(INTERVAL_SECONDS);
 
-    /** What the leaders of its regions say is written to them. */
+    /** Samples of the total write rate of the store's regions, as reported by their leaders. */
     private final Deque<Loads> samples = new ArrayDeque<>(SAMPLES + 1);
 
     private long sampledAt = Long.MIN_VALUE;
@@ -47,7 +47,7 @@ final class StoreRates {
         return traffic == Traffic.READ ? reads.get() : writes.get();
     }
 
-    /** The median of the last samples. */
+    /** Returns the median of the recent samples of the regions' write rate. */
     Loads writesOfRegions() {
         return RecentRates.median(samples);
     }

@@ -2,17 +2,17 @@ package org.pdtoolkit.schedule.hot;
 
 import java.util.Locale;
 
-/** Reads and writes: they are reported by different heartbeats, and evened out apart. */
+/** Read or write traffic. The two are reported by different heartbeats and balanced separately. */
 public enum Traffic {
-    /** Known from store heartbeats: what each peer has read. */
+    /** Reported per peer in store heartbeats. */
     READ(10, new Loads(8_192, 128, 128, 1)),
 
-    /** Known from region heartbeats: every peer writes what the leader does. */
+    /** Reported in region heartbeats. Every peer writes the same data as the leader. */
     WRITE(60, new Loads(1_024, 32, 32, 1));
 
     private static final int REGION_HEARTBEAT_SECONDS = 60;
 
-    /** So many minutes without load let a peer cool down. */
+    /** The number of minutes without load after which a peer is no longer hot. */
     private static final int COOLING_MINUTES = 2;
 
     private final int intervalSeconds;
@@ -23,32 +23,35 @@ public enum Traffic {
         this.leastRates = leastRates;
     }
 
-    /** {@code read} or {@code write}. */
+    /** Returns {@code read} or {@code write}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** How often it is reported. */
+    /** Returns the interval of the heartbeats that report this traffic. */
     public int intervalSeconds() {
         return intervalSeconds;
     }
 
-    /** Below all of these no peer is hot. */
+    /** Returns the minimum hot thresholds. A peer below all of them is never hot. */
     Loads leastRates() {
         return leastRates;
     }
 
-    /** Reports in a minute. */
+    /** Returns the number of heartbeats per minute. */
     public int perMinute() {
         return REGION_HEARTBEAT_SECONDS / intervalSeconds;
     }
 
-    /** After so many intervals without load, a peer that was hot is forgotten. */
+    /**
+     * Returns the default anti-count: the number of cold intervals after which a hot peer is
+     * removed from the cache.
+     */
     int patience() {
         return COOLING_MINUTES * perMinute();
     }
 
-    /** What is not reported for so long is gone. */
+    /** Returns the time without a heartbeat after which a cached peer expires. */
     long expiryMillis() {
         return 3_000L * intervalSeconds;
     }

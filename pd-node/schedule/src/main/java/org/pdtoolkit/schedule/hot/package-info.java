@@ -1,7 +1,7 @@
 /**
- * Where the load is: regions and peers that are read or written more than others.
+ * Load statistics: tracks the regions and peers with unusually high read or write traffic.
  *
- * <p>Start with {@link org.pdtoolkit.schedule.hot.HotPeers}. May import the packages below it:
- * region, option, store, rule.
+ * <p>Start with {@link org.pdtoolkit.schedule.hot.HotPeers}. This package may import region,
+ * option, store and rule.
  */
 package org.pdtoolkit.schedule.hot;

@@ -12,14 +12,15 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * Whether a move from one store to another evens them out, with all that is on its way already.
+ * Decides whether a move between two stores improves their balance, taking the influence of running
+ * operators into account.
  *
- * <p>A store that running operators change counts as worse in both parts: it is neither emptied nor
- * filled further until they are through. Together with the tolerance on both sides this keeps
- * regions from going back and forth.
+ * <p>Pending influence lowers a store's source score and raises its target score, so the store is
+ * neither drained nor filled further until its operators finish. Together with the tolerance on
+ * both sides, this keeps regions from moving back and forth.
  */
 final class Balance {
-    /** What is evened out. */
+    /** The resource to balance. */
     enum Load {
         LEADER_COUNT,
         LEADER_SIZE,
@@ -29,35 +30,41 @@ final class Balance {
     private static final double LEADERS_TOLERATED = 5;
 
     /**
-     * Leaders tolerated in addition for each peer of a store that is away. It takes its leaders
-     * back, or new peers offer shorter ways: a fine balance until then would only be undone.
+     * Extra leader tolerance per peer on a disconnected store. That store will take its leaders
+     * back, or its replacement peers will allow more direct transfers, so precise balancing in the
+     * meantime would be undone.
      */
     private static final double AWAY_PART = 0.01;
 
-    /** Tolerance in regions for each region on the fullest store, and the least there is. */
+    /**
+     * The default tolerance, in regions, per region on the fullest store. The next constant is its
+     * lower bound.
+     */
     private static final double TOLERATED_PART = 0.005;
 
     private static final double REGIONS_TOLERATED_MIN = 1;
 
-    /** Moving data takes long, so what is on its way counts for more than it is. */
+    /** Multiplier for the pending region influence, because moving data is slow. */
     private static final int REGION_INFLUENCE = 5;
 
-    private final Field field;
+    private final Field scope;
     private final Load load;
     private final Operators operators;
     private final Influence planned = new Influence();
     private final long tolerated;
 
-    Balance(Field field, Load load, Operators operators) {
-        this.field = field;
+    Balance(Field scope, Load load, Operators operators) {
+        this.scope = scope;
         this.load = load;
         this.operators = operators;
-        tolerated = tolerated(field, load);
+        tolerated = tolerated(scope, load);
     }
 
-    /** Of leaders by count or by size, as the configuration says. */
-    static Balance ofLeaders(Field field, Cluster cluster, Operators operators) {
-        return new Balance(field, leaderLoad(cluster), operators);
+    /**
+     * Returns a scorer for leader count or leader size, as set by {@code leader-schedule-policy}.
+     */
+    static Balance ofLeaders(Field scope, Cluster cluster, Operators operators) {
+        return new Balance(scope, leaderLoad(cluster), operators);
     }
 
     static Load leaderLoad(Cluster cluster) {
@@ -65,29 +72,31 @@ final class Balance {
         return policy.equals("size") ? Load.LEADER_SIZE : Load.LEADER_COUNT;
     }
 
-    static long tolerated(Field field, Load load) {
-        double ratio = field.tolerance();
+    static long tolerated(Field scope, Load load) {
+        double ratio = scope.tolerance();
         if (load == Load.LEADER_COUNT) {
-            double usual = LEADERS_TOLERATED + AWAY_PART * field.mostRegionsAway();
+            double usual = LEADERS_TOLERATED + AWAY_PART * scope.mostRegionsAway();
             return (long) (ratio == 0 ? usual : ratio);
         }
         if (ratio == 0) {
-            ratio = Math.max(REGIONS_TOLERATED_MIN, TOLERATED_PART * field.mostRegions());
+            ratio = Math.max(REGIONS_TOLERATED_MIN, TOLERATED_PART * scope.mostRegions());
         }
-        return (long) (field.averageRegionMib() * ratio);
+        return (long) (scope.averageRegionMib() * ratio);
     }
 
-    /** Counts an operator in that is about to be sent. */
+    /** Adds the influence of an operator that has been created but not yet submitted. */
     void add(Influence more) {
         planned.add(more);
     }
 
-    /** How full the store will be: what stores are ordered by. */
+    /**
+     * Returns the store's score after pending operators finish. Stores are sorted by this score.
+     */
     double score(Store store) {
         return score(store, onItsWay(store.id()));
     }
 
-    /** All stores that there are, by their ids. */
+    /** Returns the scores of all stores, keyed by store id. */
     Map<Long, Standing> standings(StoreTable stores) {
         Map<Long, Standing> standings = new TreeMap<>(Long::compareUnsigned);
         for (Store store : stores.all()) {
@@ -97,7 +106,10 @@ final class Balance {
         return standings;
     }
 
-    /** Must be above the target's {@link #targetScore} for a move to be worth it. */
+    /**
+     * Returns the score as a source, which must exceed the target's {@link #targetScore} to justify
+     * a move.
+     */
     double sourceScore(Store store) {
         return score(store, -weighed(store.id()) - tolerated);
     }
@@ -107,9 +119,10 @@ final class Balance {
     }
 
     /**
-     * Whether a move of this very region leaves the target emptier than the source is now, by a
-     * tenth of the region at least. One much larger than most would otherwise go back and forth for
-     * ever. It is looked at from both stores, since an empty one is scored by another formula.
+     * Returns whether, after moving this region, the target scores lower than the source does now,
+     * by at least a tenth of the region's size. Without this check, an unusually large region would
+     * move back and forth forever. The check runs in both directions, because an empty store is
+     * scored with a different formula.
      */
     boolean evens(Region region, Store source, Store target) {
         long size = load == Load.LEADER_COUNT ? 1 : region.flow().sizeMib();
@@ -118,8 +131,9 @@ final class Balance {
     }
 
     /**
-     * A store's disk shows what has been moved only after its next heartbeat. Until then that
-     * counts as well, or a disk that is nearly full would get too much.
+     * Returns the weighted pending influence on the store. Disk usage reflects a finished move only
+     * after the next store heartbeat, so recently finished operators count too. Otherwise a nearly
+     * full disk would receive too much data.
      */
     private long weighed(long storeId) {
         long moving = Math.abs(onItsWay(storeId));
@@ -143,7 +157,7 @@ final class Balance {
 
     private double score(Store store, long delta) {
         return load == Load.REGION_SIZE
-                ? field.regionScore(store, delta)
-                : field.leaderScore(store, delta);
+                ? scope.regionScore(store, delta)
+                : scope.leaderScore(store, delta);
     }
 }

@@ -24,13 +24,13 @@ import org.pdtoolkit.schedule.scheduler.HotSearch.Found;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Lets all stores carry the same load: it moves peers and leaders that are read or written more
- * than others, and splits those that are too hot.
+ * Balances read and write load across stores by moving hot peers and leaders, and by splitting
+ * regions that are too hot to move.
  *
- * <p>Each round looks at one kind of load ({@link HotKind}) and makes the best move that it finds
- * ({@link HotSearch}, ranked by {@link HotRank}). Three things keep regions from going back and
- * forth: a store has to be hot or cool for minutes ({@link HotHistory}), what is on its way counts
- * on both stores ({@link HotPlans}), and two stores that are nearly even are left alone.
+ * <p>Each round picks one {@link HotKind} and applies the best move that {@link HotSearch} finds,
+ * as ranked by {@link HotRank}. Three rules keep regions from moving back and forth: a store must
+ * stay hot or cold for minutes ({@link HotHistory}), pending moves count on both stores ({@link
+ * HotPlans}), and nearly balanced stores are left unchanged.
  */
 final class BalanceHotRegion implements Scheduler {
     private static final long INTERVAL_MILLIS = 1_000;
@@ -38,7 +38,7 @@ final class BalanceHotRegion implements Scheduler {
 
     private static final HotKind[] KINDS = HotKind.values();
 
-    /** What a kind of load was searched for in vain. */
+    /** The last search that found no move for a kind of load. */
     private record Attempt(long at, boolean movedBack) {}
 
     private final Cluster cluster;
@@ -47,17 +47,23 @@ final class BalanceHotRegion implements Scheduler {
     private HotConfig config;
     private HotHistory history;
 
-    /** Kinds for which the last search found nothing good. */
+    /**
+     * The kinds of load whose last search found no good move. The next search also tries revert
+     * moves.
+     */
     private final Set<HotKind> movesBack = EnumSet.noneOf(HotKind.class);
 
     private final Map<HotKind, Attempt> inVain = new EnumMap<>(HotKind.class);
 
-    /** All loads as they were at {@link #comparedAt}: a round is repeated at once. */
+    /**
+     * Cache of the store loads at {@link #comparedAt}, because an empty round is retried
+     * immediately.
+     */
     private final Map<HotKind, List<HotStore>> compared = new EnumMap<>(HotKind.class);
 
     private long comparedAt;
 
-    // What stores could report at the last round.
+    // Whether stores supported query and CPU statistics in the last round.
     private boolean queries;
     private boolean cpu;
 
@@ -104,13 +110,13 @@ final class BalanceHotRegion implements Scheduler {
         if (config.forbids(kind.traffic())) {
             return List.of();
         }
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         Found found =
                 kind.traffic() == Traffic.READ
                         ? better(
-                                search(HotKind.READ_LEADER, telling),
-                                search(HotKind.READ_PEER, telling))
-                        : search(kind, telling);
+                                search(HotKind.READ_LEADER, skips),
+                                search(HotKind.READ_PEER, skips))
+                        : search(kind, skips);
         if (found == null) {
             return List.of();
         }
@@ -118,7 +124,9 @@ final class BalanceHotRegion implements Scheduler {
         return found.operators();
     }
 
-    /** Reads can be moved in two ways, and it is always the turn of both. */
+    /**
+     * Returns the better of a leader move and a peer move. A read round always searches for both.
+     */
     private Found better(Found leader, Found peer) {
         if (leader == null || peer == null) {
             return leader == null ? peer : leader;
@@ -126,8 +134,11 @@ final class BalanceHotRegion implements Scheduler {
         return leader.rank().better(leader.move(), peer.move()) ? leader : peer;
     }
 
-    /** Null when nothing helps, or nothing has changed since the last search in vain. */
-    private Found search(HotKind kind, Telling telling) {
+    /**
+     * Returns the best move, or null if none helps or nothing has changed since the last failed
+     * search.
+     */
+    private Found search(HotKind kind, Telling skips) {
         Attempt attempt = new Attempt(cluster.now(), movesBack.contains(kind));
         if (attempt.equals(inVain.get(kind))) {
             return null;
@@ -135,9 +146,10 @@ final class BalanceHotRegion implements Scheduler {
         List<HotStore> stores = stores(kind);
         HotRank rank = HotRank.of(kind, config, dimensions(kind), stores);
         Found found =
-                new HotSearch(cluster, operators, config, rank, history, stores, telling)
+                new HotSearch(cluster, operators, config, rank, history, stores, skips)
                         .best(attempt.movedBack());
-        // Two moves at a time cost more, so they are tried only where one does not do.
+        // A move plus a revert move costs more, so search for pairs only if no good single move
+        // exists.
         boolean good =
                 found != null && found.move().verdict().rank() != 2 && found.move().back() == null;
         if (good || !config.rankedAnew()) {
@@ -204,7 +216,10 @@ final class BalanceHotRegion implements Scheduler {
         }
     }
 
-    /** How long loads do not show a move yet: sums over regions need more time than stores. */
+    /**
+     * Returns how long the statistics take to reflect a move. Loads summed from region heartbeats
+     * lag more than loads from store heartbeats.
+     */
     private long settlingMillis(Found found) {
         boolean sums =
                 found.rank().kind == HotKind.WRITE_LEADER

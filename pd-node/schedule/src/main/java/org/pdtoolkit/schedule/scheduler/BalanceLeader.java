@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operators;
 
-/** Lets all stores lead alike. */
+/** Balances leaders across stores. */
 final class BalanceLeader implements Scheduler {
     private static final int BATCH_MAX = 100;
 

@@ -15,23 +15,23 @@ import org.pdtoolkit.schedule.scheduler.RangeJob.Status;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 /**
- * Evens out ranges of keys by jobs, one after the other. A job ends when its range is even or its
- * time is up; while it runs, the usual balance leaves the range out.
+ * Runs jobs that balance key ranges, one job at a time. A job ends when its ranges are balanced or
+ * it times out. While a job runs, balance-leader and balance-region skip its ranges.
  */
 final class BalanceRange implements Scheduler {
     private static final String JOBS = "jobs";
 
-    /** Beyond this, jobs that have ended are dropped early, the oldest first. */
+    /** The maximum number of jobs. Above it, the oldest ended job is dropped early. */
     static final int JOBS_MAX = 256;
 
-    /** For how long a job that has ended is still shown. */
+    /** How long an ended job stays in the list. */
     private static final long KEPT_MILLIS = 7 * 24 * 3_600_000L;
 
     private final Cluster cluster;
     private final Operators operators;
     private final SearchBudget budget = new SearchBudget();
 
-    /** In the order of their ids, which is that in which they run. */
+    /** The jobs in id order, which is also the order in which they run. */
     private List<RangeJob> jobs;
 
     BalanceRange(Cluster cluster, Operators operators, Map<String, Object> config) {
@@ -41,10 +41,10 @@ final class BalanceRange implements Scheduler {
     }
 
     /**
-     * The configuration with one job.
+     * Returns a configuration with a single job.
      *
-     * @param arguments rule, engine, timeout, alias, and keys as {@link Ranges#ofArguments} takes
-     *     them
+     * @param arguments rule, engine, timeout and alias, followed by keys in the format of {@link
+     *     Ranges#ofArguments}
      */
     static Map<String, Object> config(List<String> arguments, long unixMillis) {
         if (arguments.size() < 5) {
@@ -69,12 +69,13 @@ final class BalanceRange implements Scheduler {
         if (config.get(JOBS) instanceof List<?> list) {
             for (Object job : list) {
                 if (!(job instanceof Map<?, ?> plain)) {
-                    throw SchedulerRefused.invalid("a job of balance-range is an object");
+                    throw SchedulerRefused.invalid(
+                            "invalid balance-range job: expected a JSON object");
                 }
                 read.add(RangeJob.of(plain));
             }
         } else if (config.get(JOBS) != null) {
-            throw SchedulerRefused.invalid("the jobs of balance-range are a list");
+            throw SchedulerRefused.invalid("invalid balance-range jobs: expected a list");
         }
         jobs = read;
     }
@@ -100,7 +101,10 @@ final class BalanceRange implements Scheduler {
         return range.round();
     }
 
-    /** The one that runs now, be it from now on; null when all have ended. */
+    /**
+     * Returns the running job, starting the next pending job if necessary, or null if all jobs have
+     * ended.
+     */
     private RangeJob current() {
         long now = cluster.unix();
         jobs.removeIf(job -> job.ended() && now - job.finished() > KEPT_MILLIS);
@@ -145,10 +149,10 @@ final class BalanceRange implements Scheduler {
     }
 
     /**
-     * The configuration with a further job.
+     * Returns the configuration with a new job appended.
      *
-     * @param input as a client sent it
-     * @param keys start, end, start, end and so on, escaped as in a URL
+     * @param input the request body
+     * @param keys alternating start and end keys, URL-escaped
      */
     Change withJob(Map<String, Object> input, List<String> keys) {
         long id = jobs.isEmpty() ? 1 : jobs.get(jobs.size() - 1).id() + 1;
@@ -169,7 +173,7 @@ final class BalanceRange implements Scheduler {
         return new Change(config(more), null);
     }
 
-    /** The configuration after a job was called off. */
+    /** Returns the configuration with the given job cancelled. */
     Change withoutJob(long id) {
         List<RangeJob> left = new ArrayList<>(jobs);
         for (RangeJob job : jobs) {

@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operators;
 
-/** Keeps all stores equally full. */
+/** Balances region data across stores. */
 final class BalanceRegion extends RangedScheduler {
     private final Cluster cluster;
     private final Operators operators;
@@ -33,8 +33,8 @@ final class BalanceRegion extends RangedScheduler {
 
     @Override
     public Map<Long, Standing> standings() {
-        WholeCluster field = new WholeCluster(cluster, spans());
-        return new Balance(field, Balance.Load.REGION_SIZE, operators).standings(cluster.stores());
+        WholeCluster scope = new WholeCluster(cluster, spans());
+        return new Balance(scope, Balance.Load.REGION_SIZE, operators).standings(cluster.stores());
     }
 
     @Override

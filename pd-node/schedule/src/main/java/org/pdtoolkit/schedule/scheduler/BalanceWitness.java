@@ -23,13 +23,13 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Lets all stores hold as many witnesses: a witness and a full peer of the same region change their
- * parts.
+ * Balances witnesses across stores by swapping the roles of a witness and a full peer of the same
+ * region.
  */
 final class BalanceWitness implements Scheduler {
     private static final int BATCH_MAX = 10;
 
-    /** By how many witnesses two stores may differ on each side. */
+    /** The tolerance in witnesses, applied to both the source and the target. */
     private static final int TOLERATED = 5;
 
     private final Cluster cluster;
@@ -54,10 +54,10 @@ final class BalanceWitness implements Scheduler {
         return SchedulerType.BALANCE_WITNESS;
     }
 
-    /** One operator at most: the next round sees what the last one has set going. */
+    /** Creates at most one operator, so that the next round sees its influence. */
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         Store source =
                 cluster.stores().all().stream()
                         .filter(store -> !store.removed())
@@ -71,12 +71,12 @@ final class BalanceWitness implements Scheduler {
                         source.id(),
                         Part.WITNESS,
                         settings.spans(),
-                        telling,
+                        skips,
                         regions.free(Priority.MEDIUM),
                         regions::led,
                         regions::healthy,
                         regions::notHot);
-        return region == null ? List.of() : change(region, source, telling);
+        return region == null ? List.of() : change(region, source, skips);
     }
 
     private long witnesses(Store store) {
@@ -87,7 +87,7 @@ final class BalanceWitness implements Scheduler {
         return operators.influence(store.id()).witnesses();
     }
 
-    private List<Operator> change(Region region, Store source, Telling telling) {
+    private List<Operator> change(Region region, Store source, Telling skips) {
         RegionFit fit = Replicas.fit(cluster, region);
         List<Store> full =
                 region.peers().stream()
@@ -105,7 +105,7 @@ final class BalanceWitness implements Scheduler {
                 reason = Reason.STORE_NOT_MATCH_RULE;
             }
             if (reason != null) {
-                telling.target(region.id(), target.id(), reason);
+                skips.target(region.id(), target.id(), reason);
                 continue;
             }
             try {
@@ -116,7 +116,7 @@ final class BalanceWitness implements Scheduler {
                                 .kinds(Kind.WITNESS)
                                 .build());
             } catch (OperatorRefused e) {
-                telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
             }
         }
         return List.of();

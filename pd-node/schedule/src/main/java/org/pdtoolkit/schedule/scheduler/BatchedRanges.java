@@ -7,10 +7,10 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.scheduler.Scheduler.Change;
 
 /**
- * The settings of a scheduler that may only touch some ranges of keys, and so many regions at once.
+ * The configuration of a scheduler that is restricted to key ranges and has a batch size.
  *
- * @param spans which keys
- * @param batch how many operators a round makes at most
+ * @param spans the key ranges to schedule
+ * @param batch the maximum number of operators per round
  */
 record BatchedRanges(List<KeySpan> spans, int batch) {
     private static final String RANGES = "ranges";
@@ -30,11 +30,11 @@ record BatchedRanges(List<KeySpan> spans, int batch) {
     }
 
     /**
-     * What a client's request makes of a configuration.
+     * Returns the configuration that results from a client's update request.
      *
-     * @param config all of it, these settings among others
-     * @param most the largest batch
-     * @param field what Go calls the batch
+     * @param config the scheduler's whole configuration, which includes these settings
+     * @param most the maximum batch size
+     * @param field the name of the batch field in PD's Go struct, for error messages
      */
     static Change changed(
             Map<String, Object> config, Map<String, Object> input, int most, String field) {

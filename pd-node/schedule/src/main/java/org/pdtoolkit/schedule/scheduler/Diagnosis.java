@@ -4,36 +4,36 @@ import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Reason;
 
 /**
- * What a scheduler does at present and why it does no more.
+ * The current status of a scheduler, with the reasons why it skips stores.
  *
- * @param status the word of PD's API for it
- * @param summary how many stores are passed over for which reason
- * @param at monotonic milliseconds
- * @param stores those that are passed over, by their ids
+ * @param status the status that PD's diagnostic API returns
+ * @param summary the number of skipped stores for each reason
+ * @param at the time of the diagnosis, in monotonic milliseconds
+ * @param stores the skipped stores, keyed by store id
  */
 public record Diagnosis(
         String scheduler, Status status, String summary, long at, Map<Long, Verdict> stores) {
 
-    /** In the words of PD's API, which are their names in small letters. */
+    /** The status of a scheduler. PD's API uses these names in lower case. */
     public enum Status {
-        /** It does not run. */
+        /** The scheduler is not running. */
         DISABLED,
         PAUSED,
-        /** All scheduling is switched off. */
+        /** All scheduling is halted. */
         HALTED,
-        /** It has found something to do. */
+        /** The scheduler has created operators. */
         SCHEDULING,
-        /** Something keeps it from working. */
+        /** The scheduler is blocked, for example by a schedule limit. */
         PENDING,
-        /** There is nothing to do. */
+        /** The scheduler has nothing to do. */
         NORMAL
     }
 
     /**
-     * Why a store is passed over.
+     * The reasons why a store is skipped.
      *
-     * @param asSource what keeps it from giving anything; null when nothing does
-     * @param asTarget what keeps it from taking anything; null when nothing does
+     * @param asSource why the store cannot be a source, or null if it can
+     * @param asTarget why the store cannot be a target, or null if it can
      */
     public record Verdict(Reason asSource, Reason asTarget) {}
 }

@@ -8,12 +8,12 @@ import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 
 /**
- * Listens to one round of a scheduler and says which reason counts for each store: the one of the
- * furthest step that the store came to; there the weightiest, and of equals the most frequent. So
- * does PD's {@code BalancePlanSummary}.
+ * Collects the skip reasons of one scheduler round and selects one reason per store, like PD's
+ * {@code BalancePlanSummary}. The reason comes from the last step that the store reached. Within
+ * that step the most severe reason wins, and frequency breaks ties.
  */
 final class DiagnosisTrail implements Trail {
-    /** How often each reason was given against a store at a step. */
+    /** Counts the occurrences of each reason for one store at one step. */
     private static final class Count extends EnumMap<Reason, Integer> {
         private static final long serialVersionUID = 1;
 
@@ -40,7 +40,7 @@ final class DiagnosisTrail implements Trail {
                 .merge(reason, 1, Integer::sum);
     }
 
-    /** The reason that PD's diagnosis gives for each store. */
+    /** Returns the reason that PD's diagnosis would report for each store. */
     Map<Long, Reason> reasons() {
         Map<Long, Reason> reasons = new TreeMap<>(Long::compareUnsigned);
         stores.forEach((id, steps) -> reasons.put(id, first(steps, TARGET, REGION, SOURCE)));
@@ -77,13 +77,14 @@ final class DiagnosisTrail implements Trail {
         return first;
     }
 
-    /** Whether all is well with a store or region that is passed over for this. */
+    /** Returns whether the reason is part of normal operation rather than a sign of a problem. */
     static boolean normal(Reason reason) {
         return weight(reason) < 2;
     }
 
     /**
-     * Classes as in PD's {@code plan/status.go}; the ordinary reasons have an order of their own.
+     * Returns the severity of a reason. The classes follow PD's {@code plan/status.go}; the
+     * fractions order the normal reasons.
      */
     private static double weight(Reason reason) {
         return switch (reason) {

@@ -27,13 +27,13 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Transfers leaders until all stores lead as much as their weights say.
+ * Transfers leaders until each store's share matches its leader weight.
  *
- * <p>A store that is being removed gives its leaders away whatever it scores. Followers can then be
- * copied from it without disturbing clients.
+ * <p>A store that is being removed gives up its leaders regardless of its score. Its peers can then
+ * be moved as followers, without disturbing clients.
  */
 final class EvenLeaders {
-    /** Of equal stores the newest comes first, for it is the one that was added on purpose. */
+    /** Breaks ties in favor of the newest store, because that store was added deliberately. */
     private static final Comparator<Store> NEWEST =
             (one, other) -> Long.compareUnsigned(other.id(), one.id());
 
@@ -44,7 +44,7 @@ final class EvenLeaders {
     private final RetryQuota quota = new RetryQuota();
 
     /**
-     * @param name of the scheduler, and what its operators are called
+     * @param name the scheduler name, also used as the operator description
      */
     EvenLeaders(Cluster cluster, Operators operators, String name) {
         this.cluster = cluster;
@@ -54,16 +54,19 @@ final class EvenLeaders {
     }
 
     /**
-     * @param batch at most so many operators, each for another region
+     * @param batch the maximum number of operators, each for a different region
      */
-    List<Operator> round(Field field, int batch, Trail trail) {
-        return new Round(field, new Telling(trail, name)).run(batch);
+    List<Operator> round(Field scope, int batch, Trail trail) {
+        return new Round(scope, new Telling(trail, name)).run(batch);
     }
 
-    /** Operators of one round count for the next ones of the same round. */
+    /**
+     * The state of one round. Each new operator affects the scores for later operators of the
+     * round.
+     */
     private final class Round {
-        private final Field field;
-        private final Telling telling;
+        private final Field scope;
+        private final Telling skips;
         private final Balance balance;
         private final List<Store> sources;
         private final List<Store> targets;
@@ -74,10 +77,10 @@ final class EvenLeaders {
         private double highestSource;
         private double lowestTarget;
 
-        Round(Field field, Telling telling) {
-            this.field = field;
-            this.telling = telling;
-            balance = Balance.ofLeaders(field, cluster, operators);
+        Round(Field scope, Telling skips) {
+            this.scope = scope;
+            this.skips = skips;
+            balance = Balance.ofLeaders(scope, cluster, operators);
             sources = new ArrayList<>(cluster.stores().all());
             sources.removeIf(store -> !gives(store));
             targets = new ArrayList<>(cluster.stores().all());
@@ -95,7 +98,7 @@ final class EvenLeaders {
             Reason reason = StoreFilter.check(cluster, store, Role.LEADER_SOURCE, Priority.HIGH);
             reason = reason == null ? StoreFilter.specialSource(cluster, store) : reason;
             if (reason != null) {
-                telling.source(store.id(), reason);
+                skips.source(store.id(), reason);
             }
             return reason == null;
         }
@@ -104,7 +107,7 @@ final class EvenLeaders {
             Reason reason = StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.HIGH);
             reason = reason == null ? StoreFilter.specialTarget(store) : reason;
             if (reason != null) {
-                telling.target(0, store.id(), reason);
+                skips.target(0, store.id(), reason);
             }
             return reason == null;
         }
@@ -132,7 +135,10 @@ final class EvenLeaders {
                             .orElse(Double.POSITIVE_INFINITY);
         }
 
-        /** A new store and one of TiFlash have no followers that could lead. */
+        /**
+         * Returns whether the store has peers in this role. New stores and TiFlash stores have no
+         * followers that could become leaders.
+         */
         private boolean holds(Store store, Part part) {
             return cluster.regions().on(store.id()).count(part) > 0;
         }
@@ -156,11 +162,11 @@ final class EvenLeaders {
 
         private boolean tried(Store store, boolean out) {
             if (out && !store.removing() && balance.sourceScore(store) <= lowestTarget) {
-                telling.source(store.id(), Reason.STORE_SCORE_DISALLOWED);
+                skips.source(store.id(), Reason.STORE_SCORE_DISALLOWED);
                 return false;
             }
             if (!out && balance.targetScore(store) >= highestSource) {
-                telling.target(0, store.id(), Reason.STORE_SCORE_DISALLOWED);
+                skips.target(0, store.id(), Reason.STORE_SCORE_DISALLOWED);
                 return false;
             }
             for (int tries = quota.of(store.id()); tries > 0; tries--) {
@@ -177,8 +183,8 @@ final class EvenLeaders {
             return regions.pick(
                     store.id(),
                     part,
-                    field.spans(),
-                    telling,
+                    scope.spans(),
+                    skips,
                     region -> used.contains(region.id()) ? Reason.REGION_HAS_OPERATOR : null,
                     regions.free(Priority.MEDIUM),
                     regions::led,
@@ -231,7 +237,7 @@ final class EvenLeaders {
                 reason = Reason.STORE_NOT_MATCH_RULE;
             }
             if (reason != null) {
-                telling.target(region.id(), target.id(), reason);
+                skips.target(region.id(), target.id(), reason);
                 return false;
             }
             try {
@@ -245,7 +251,7 @@ final class EvenLeaders {
                 sort();
                 return true;
             } catch (OperatorRefused e) {
-                telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
                 return false;
             }
         }

@@ -27,7 +27,10 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** One look at the ranges of a {@link RangeJob}: how many peers each store has and should have. */
+/**
+ * One scheduling round of a {@link RangeJob}. Compares each store's actual and expected number of
+ * peers in the job's ranges.
+ */
 final class EvenRange {
     private static final String NAME = SchedulerType.BALANCE_RANGE.text();
 
@@ -35,17 +38,17 @@ final class EvenRange {
     private final Operators operators;
     private final RangeJob job;
     private final SearchBudget budget;
-    private final Telling telling;
+    private final Telling skips;
     private final RegionPicker regions;
     private final boolean leaders;
 
-    /** Those that may hold any of the range, the fullest first. */
+    /** The stores that may hold peers of the ranges, sorted by descending peer count. */
     private final List<Store> stores = new ArrayList<>();
 
     private final Map<Long, Double> expected = new HashMap<>();
     private final Map<Long, Integer> counts = new HashMap<>();
 
-    /** What running operators will change. */
+    /** The pending change in peer count from running operators, keyed by store id. */
     private final Map<Long, Long> moving = new HashMap<>();
 
     EvenRange(
@@ -53,12 +56,12 @@ final class EvenRange {
             Operators operators,
             RangeJob job,
             SearchBudget budget,
-            Telling telling) {
+            Telling skips) {
         this.cluster = cluster;
         this.operators = operators;
         this.job = job;
         this.budget = budget;
-        this.telling = telling;
+        this.skips = skips;
         regions = new RegionPicker(cluster, operators);
         leaders = job.rule().part == Part.LEADER;
         List<Store> usable = cluster.stores().all().stream().filter(this::usable).toList();
@@ -98,7 +101,9 @@ final class EvenRange {
         return count;
     }
 
-    /** Whether no store has a whole peer too many or too few. */
+    /**
+     * Returns whether the stores deviate from their expected counts by at most one peer in total.
+     */
     boolean balanced() {
         int difference = 0;
         for (Store store : stores) {
@@ -107,14 +112,14 @@ final class EvenRange {
         return stores.size() > 1 && difference <= 1;
     }
 
-    /** One operator, or none: the next round sees what the last one has set going. */
+    /** Creates at most one operator, so that the next round sees its influence. */
     List<Operator> round() {
         return budget.search(stores, stores.size(), this::moveFrom);
     }
 
     private Operator moveFrom(Store source) {
         if (counts.get(source.id()) <= expected.get(source.id())) {
-            telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
+            skips.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
             return null;
         }
         Region region = pick(source);
@@ -132,7 +137,7 @@ final class EvenRange {
                             source.id(),
                             part,
                             job.spans(),
-                            telling,
+                            skips,
                             regions.free(Priority.MEDIUM),
                             regions::led,
                             regions::healthy,
@@ -151,13 +156,13 @@ final class EvenRange {
             budget.spend();
             Store target = stores.get(i);
             if (!evens(source, target)) {
-                telling.target(region.id(), target.id(), Reason.STORE_SCORE_DISALLOWED);
+                skips.target(region.id(), target.id(), Reason.STORE_SCORE_DISALLOWED);
                 continue;
             }
             boolean there = leaders && region.peerOn(target.id()) != null;
             if (there
                     ? mayLead(region, fit, source, target)
-                    : regions.takes(region, fit, source, target, Priority.MEDIUM, telling)) {
+                    : regions.takes(region, fit, source, target, Priority.MEDIUM, skips)) {
                 try {
                     return order(region, source, target, there)
                             .info("sourceScore", text(counts.get(source.id())))
@@ -165,14 +170,17 @@ final class EvenRange {
                             .info("sourceExpectScore", text(expected.get(source.id())))
                             .info("targetExpectScore", text(expected.get(target.id())));
                 } catch (OperatorRefused e) {
-                    telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                    skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
                 }
             }
         }
         return null;
     }
 
-    /** A store that operators are changing counts as worse in both parts. */
+    /**
+     * Returns whether the move improves the balance. Pending influence counts against both the
+     * source and the target.
+     */
     private boolean evens(Store source, Store target) {
         long from = counts.get(source.id()) - Math.abs(moving.get(source.id())) - 1;
         long to = counts.get(target.id()) + Math.abs(moving.get(target.id())) + 1;
@@ -185,7 +193,7 @@ final class EvenRange {
             reason = Reason.STORE_NOT_MATCH_RULE;
         }
         if (reason != null) {
-            telling.target(region.id(), target.id(), reason);
+            skips.target(region.id(), target.id(), reason);
         }
         return reason == null;
     }

@@ -26,7 +26,10 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
-/** Moves peers from full stores to empty ones until all are as full as their weights say. */
+/**
+ * Moves peers from stores with high region scores to stores with low ones, until each store's share
+ * matches its region weight.
+ */
 final class EvenRegions {
     private static final long EMPTY_MIB = 1;
 
@@ -38,7 +41,7 @@ final class EvenRegions {
     private final SearchBudget budget = new SearchBudget();
 
     /**
-     * @param name of the scheduler, and what its operators are called
+     * @param name the scheduler name, also used as the operator description
      */
     EvenRegions(Cluster cluster, Operators operators, String name) {
         this.cluster = cluster;
@@ -47,26 +50,29 @@ final class EvenRegions {
         regions = new RegionPicker(cluster, operators);
     }
 
-    /** One operator, or none: the next round sees what the last one has set going. */
-    List<Operator> round(Field field, Trail trail) {
-        return new Round(field, new Telling(trail, name)).run();
+    /** Creates at most one operator, so that the next round sees its influence. */
+    List<Operator> round(Field scope, Trail trail) {
+        return new Round(scope, new Telling(trail, name)).run();
     }
 
     private final class Round {
-        private final Field field;
-        private final Telling telling;
+        private final Field scope;
+        private final Telling skips;
         private final Balance balance;
 
-        /** The emptiest first. */
+        /** The target stores, sorted by ascending target score. */
         private final List<Store> targets = new ArrayList<>();
 
-        /** The lowest target score of TiFlash stores (true) and of the others. */
+        /**
+         * The lowest target score among TiFlash stores (key true) and among other stores (key
+         * false).
+         */
         private final Map<Boolean, Double> lowestScores = new HashMap<>();
 
-        Round(Field field, Telling telling) {
-            this.field = field;
-            this.telling = telling;
-            balance = new Balance(field, Balance.Load.REGION_SIZE, operators);
+        Round(Field scope, Telling skips) {
+            this.scope = scope;
+            this.skips = skips;
+            balance = new Balance(scope, Balance.Load.REGION_SIZE, operators);
         }
 
         List<Operator> run() {
@@ -99,7 +105,7 @@ final class EvenRegions {
             Double lowest = lowestScores.get(source.info().tiflash());
             boolean fuller = lowest != null && balance.sourceScore(source) > lowest;
             if (!fuller) {
-                telling.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
+                skips.source(source.id(), Reason.STORE_SCORE_DISALLOWED);
             }
             return fuller;
         }
@@ -108,7 +114,7 @@ final class EvenRegions {
             Reason reason = StoreFilter.check(cluster, store, Role.REGION_SOURCE, Priority.MEDIUM);
             reason = reason == null ? StoreFilter.specialSource(cluster, store) : reason;
             if (reason != null) {
-                telling.source(store.id(), reason);
+                skips.source(store.id(), reason);
             }
             return reason == null;
         }
@@ -117,7 +123,7 @@ final class EvenRegions {
             Reason reason = StoreFilter.check(cluster, store, Role.REGION_TARGET, Priority.MEDIUM);
             reason = reason == null ? StoreFilter.specialTarget(store) : reason;
             if (reason != null) {
-                telling.target(0, store.id(), reason);
+                skips.target(0, store.id(), reason);
             }
             return reason == null;
         }
@@ -136,11 +142,12 @@ final class EvenRegions {
         }
 
         /**
-         * A small region takes as many commands as any, evens little out and may soon be merged.
+         * Picks a region, and picks once more if the first is small. A small region needs as many
+         * commands to move as a large one, improves the balance less, and may soon be merged.
          */
         private Region pickNoSplinter(Store source) {
             Region first = pick(source);
-            if (first == null || 2 * first.flow().sizeMib() >= field.averageRegionMib()) {
+            if (first == null || 2 * first.flow().sizeMib() >= scope.averageRegionMib()) {
                 return first;
             }
             Region second = pick(source);
@@ -149,7 +156,7 @@ final class EvenRegions {
                     : first;
         }
 
-        /** A pending peer says that the disk is overloaded, so that one leaves first. */
+        /** Picks a region, preferring pending peers because they indicate an overloaded disk. */
         private Region pick(Store source) {
             Region region = pick(source, Part.PENDING, regions::noneDown);
             for (Part part : List.of(Part.FOLLOWER, Part.LEADER, Part.LEARNER)) {
@@ -162,8 +169,8 @@ final class EvenRegions {
             return regions.pick(
                     source.id(),
                     part,
-                    field.spans(),
-                    telling,
+                    scope.spans(),
+                    skips,
                     regions.free(Priority.MEDIUM),
                     regions::led,
                     health,
@@ -176,12 +183,12 @@ final class EvenRegions {
         }
 
         private Reason worthMoving(Region region) {
-            return region.flow().sizeMib() <= EMPTY_MIB && !field.emptyRegions()
+            return region.flow().sizeMib() <= EMPTY_MIB && !scope.emptyRegions()
                     ? Reason.REGION_EMPTY
                     : null;
         }
 
-        /** The leader's store makes the snapshot for the new peer. */
+        /** Checks that the leader's store can send the snapshot for the new peer. */
         private Reason canBeSent(Region region) {
             Store sender = cluster.stores().get(region.leader().storeId());
             boolean free =
@@ -217,7 +224,7 @@ final class EvenRegions {
                 if (reason == null) {
                     return move(region, source, target, sourceScore, targetScore);
                 }
-                telling.target(region.id(), target.id(), reason);
+                skips.target(region.id(), target.id(), reason);
             }
             return null;
         }
@@ -231,7 +238,7 @@ final class EvenRegions {
                         .info("sourceScore", EvenLeaders.text(sourceScore))
                         .info("targetScore", EvenLeaders.text(targetScore));
             } catch (OperatorRefused e) {
-                telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
                 return null;
             }
         }

@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Keeps some stores free of leaders, for example before they are restarted. */
+/** Evicts all leaders from the configured stores, for example before a restart. */
 final class EvictLeader implements Scheduler {
     static final int BATCH = 3;
     static final int BATCH_MAX = 100;

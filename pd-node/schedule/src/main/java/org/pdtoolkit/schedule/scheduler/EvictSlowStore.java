@@ -14,14 +14,14 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Takes the leaders off a store whose disk has become slow, and off one whose network has, if that
- * is switched on. One store at a time: when several are slow, they are not the cause.
+ * Evicts leaders from a store with a slow disk and, if enabled, from a store with a slow network.
+ * Evicts one store at a time: if several stores are slow, the cause lies elsewhere.
  */
 final class EvictSlowStore implements Scheduler {
-    /** A slow score of this much is as bad as it gets. */
+    /** The maximum slow score, at which a store is evicted. */
     private static final long WORST = 100;
 
-    /** Up to this score a store works as it should. */
+    /** The highest slow score of a healthy store. */
     static final long FINE = 1;
 
     static final long RECOVERY_SECONDS = 1_800;
@@ -41,10 +41,10 @@ final class EvictSlowStore implements Scheduler {
     private final SlowNetworks networks;
     private final EvictionState state = new EvictionState(this::mark);
 
-    /** 0: none. */
+    /** The id of the evicted store, or 0 if there is none. */
     private long evicted;
 
-    /** Since when the evicted store has worked well without a break. */
+    /** The time since which the evicted store has been continuously healthy. */
     private long fineSince = NEVER;
 
     private long recoverySeconds;
@@ -99,7 +99,10 @@ final class EvictSlowStore implements Scheduler {
         return stores.isEmpty() ? List.of() : eviction.round(stores, batch, trail);
     }
 
-    /** The only store that is slow, if it is very slow; else 0. */
+    /**
+     * Returns the id of the slow store if exactly one store is slow and has the maximum slow score,
+     * or else 0.
+     */
     private long slowDisk() {
         List<Store> slow =
                 cluster.stores().all().stream()
@@ -129,7 +132,10 @@ final class EvictSlowStore implements Scheduler {
         return stores;
     }
 
-    /** A store may be slow in both ways, so the mark goes when neither is left. */
+    /**
+     * Updates the eviction flags of all stores. A store stays flagged until both its disk and its
+     * network have recovered.
+     */
     private void mark() {
         TreeSet<Long> marked = evictedStores();
         cluster.stores().all().forEach(store -> store.evictedAsSlow(marked.contains(store.id())));

@@ -12,8 +12,8 @@ import org.pdtoolkit.schedule.store.SlowTrend;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Takes the leaders off a store that becomes slower while the others wait for it. One store at a
- * time: when several do, they are not the cause.
+ * Evicts leaders from a store whose rising latency slows down the other stores. Evicts one store at
+ * a time: if several stores slow down, the cause lies elsewhere.
  */
 final class EvictSlowTrend implements Scheduler {
     private static final int STORES_MIN = 3;
@@ -26,13 +26,16 @@ final class EvictSlowTrend implements Scheduler {
     private final LeaderEviction eviction;
     private final EvictionState state = new EvictionState(this::mark);
 
-    /** May be slow: this waits for the next heartbeats of the others; 0: none. */
+    /**
+     * The id of the eviction candidate, or 0 if there is none. Eviction waits for new heartbeats
+     * from the other stores.
+     */
     private long suspect;
 
-    /** 0: none. */
+    /** The id of the evicted store, or 0 if there is none. */
     private long evicted;
 
-    /** When the suspect, or else the evicted store, was detected or restored. */
+    /** The time at which the candidate, or else the evicted store, was detected or restored. */
     private long seenAt;
 
     private long recoverySeconds;
@@ -87,7 +90,10 @@ final class EvictSlowTrend implements Scheduler {
         }
     }
 
-    /** The one store that takes longer and does less, if that holds the others up; else 0. */
+    /**
+     * Returns the id of the only store with rising latency and falling throughput, if that store
+     * affects enough other stores, or else 0.
+     */
     private long slowest() {
         List<Store> up = up();
         List<Store> slower =
@@ -122,7 +128,10 @@ final class EvictSlowTrend implements Scheduler {
         return (cluster.stores().all().size() + 1) / 2;
     }
 
-    /** How many need not be waited for any more. */
+    /**
+     * Counts the stores that have sent a heartbeat since the detection, plus the candidate and the
+     * stores that are not up.
+     */
     private long othersHeard() {
         return cluster.stores().all().stream()
                 .filter(

@@ -10,8 +10,8 @@ import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Takes the leaders off a store that is shutting down, so that clients do not wait for elections.
- * One store at a time: when several stop, the whole cluster is going down.
+ * Evicts leaders from a store that is shutting down, so that clients do not wait for elections.
+ * Evicts one store at a time: if several stores are stopping, the whole cluster is shutting down.
  */
 final class EvictStoppingStore implements Scheduler {
     private static final int BATCH_MAX = 10;
@@ -23,7 +23,7 @@ final class EvictStoppingStore implements Scheduler {
     private final LeaderEviction eviction;
     private final EvictionState state = new EvictionState(this::mark);
 
-    /** 0: none. */
+    /** The id of the evicted store, or 0 if there is none. */
     private long evicted;
 
     private int batch;

@@ -4,11 +4,11 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Decides whether the stored evictions of a scheduler or those in memory are current.
+ * Tracks whether a scheduler's persisted evictions or its in-memory evictions are current.
  *
- * <p>A new leader starts the default schedulers before it has read their records, so stored
- * evictions apply until the scheduler's first round. From then on memory is ahead of the record,
- * and a change of the scheduler's settings must not bring an older eviction back.
+ * <p>A new PD leader starts the default schedulers before loading their configurations, so
+ * persisted evictions apply until the scheduler's first round. After that, the in-memory state is
+ * newer, and a configuration change must not restore an older eviction.
  */
 final class EvictionState {
     private final Runnable markStores;
@@ -22,7 +22,7 @@ final class EvictionState {
         this.markStores = markStores;
     }
 
-    /** Runs {@code fromRecord} unless the scheduler has had a round. */
+    /** Runs {@code fromRecord} unless the scheduler has already run a round. */
     void restore(Runnable fromRecord) {
         if (!running) {
             fromRecord.run();
@@ -42,8 +42,8 @@ final class EvictionState {
     }
 
     /**
-     * Returns whether the store has sent this leader a heartbeat. Until then its scores are zero,
-     * which is no evidence that it has recovered.
+     * Returns whether the store has sent a heartbeat to this PD leader. Until then its slow scores
+     * are zero, which does not prove that it has recovered.
      */
     static boolean reported(Store store) {
         return store.stats() != StoreStats.NONE;

@@ -4,32 +4,38 @@ import java.util.List;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
 
-/** What is evened out: the whole cluster, or some keys as if there was nothing else. */
+/** The scope of balancing: the whole cluster, or a key range considered in isolation. */
 interface Field {
-    /** Only regions that lie completely in one of them take part. */
+    /** Returns the key ranges. Only regions that lie entirely within a range are scheduled. */
     List<KeySpan> spans();
 
     /**
-     * @param delta leaders, or their MiB, that are to be thought there in addition
+     * @param delta the leader count or leader size in MiB to add before scoring
      */
     double leaderScore(Store store, double delta);
 
     /**
-     * @param deltaMib region data that are to be thought there in addition
+     * @param deltaMib the region size to add before scoring
      */
     double regionScore(Store store, double deltaMib);
 
-    /** In regions; by how much stores may differ. 0: what is usual for a cluster of this size. */
+    /**
+     * Returns the tolerated difference between stores, in regions, or 0 to derive it from the
+     * cluster size.
+     */
     double tolerance();
 
     double averageRegionMib();
 
-    /** Peers on the store that has most of them. */
+    /** Returns the highest peer count of any store. */
     int mostRegions();
 
-    /** Peers on the silent store that has most of them; 0 for none, and where that is no matter. */
+    /**
+     * Returns the highest peer count of any disconnected store, or 0 if there is none or this scope
+     * ignores such stores.
+     */
     int mostRegionsAway();
 
-    /** Whether regions without data are worth moving. */
+    /** Returns whether empty regions should be moved too. */
     boolean emptyRegions();
 }

@@ -27,10 +27,10 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Gathers hot regions on some stores, and their leaders on one of these.
+ * Moves hot regions to the configured stores, and their leaders to one of those stores.
  *
- * <p>A region first gets a peer on the leaders' store, then its leader goes there, then its other
- * peers go to the listed stores. After that it stays.
+ * <p>A region first gets a peer on the leader store, then its leader is transferred there, and
+ * finally its other peers move to the configured stores.
  */
 final class GrantHotRegion implements Scheduler {
     private static final String STORES = "store-id";
@@ -51,7 +51,7 @@ final class GrantHotRegion implements Scheduler {
     }
 
     /**
-     * @param arguments the store of the leaders, and all stores with commas between them
+     * @param arguments the id of the leader store, and a comma-separated list of all store ids
      */
     static Map<String, Object> config(List<String> arguments) {
         if (arguments.size() != 2) {
@@ -60,7 +60,8 @@ final class GrantHotRegion implements Scheduler {
         long leaders = id(arguments.get(0));
         String[] ids = arguments.get(1).split(",", STORES_MAX + 1);
         if (ids.length > STORES_MAX) {
-            throw SchedulerRefused.invalid("store-id names more than " + STORES_MAX + " stores");
+            throw SchedulerRefused.invalid(
+                    "invalid store-id: expected at most " + STORES_MAX + " stores");
         }
         Set<Long> stores = new LinkedHashSet<>();
         for (String text : ids) {
@@ -94,12 +95,12 @@ final class GrantHotRegion implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         Traffic traffic = cluster.chance().nextBoolean() ? Traffic.READ : Traffic.WRITE;
         for (StoreLoad load : cluster.hot().asLeaders(traffic)) {
             for (HotPeer hot : load.peers()) {
                 Region region = cluster.regions().get(hot.regionId());
-                Operator found = region == null ? null : gather(region, telling);
+                Operator found = region == null ? null : gather(region, skips);
                 if (found != null) {
                     return List.of(found.priority(Priority.HIGH));
                 }
@@ -108,25 +109,28 @@ final class GrantHotRegion implements Scheduler {
         return List.of();
     }
 
-    /** The next step for the region; null when it lies where it should, or cannot get there now. */
-    private Operator gather(Region region, Telling telling) {
-        if (!regions.movable(region, Priority.HIGH, telling)) {
+    /**
+     * Returns the next operator for the region, or null if the region is already in place or cannot
+     * move now.
+     */
+    private Operator gather(Region region, Telling skips) {
+        if (!regions.movable(region, Priority.HIGH, skips)) {
             return null;
         }
         if (region.peerOn(leaders) == null) {
-            return move(region, List.of(leaders), telling);
+            return move(region, List.of(leaders), skips);
         }
         if (region.leader().storeId() != leaders) {
-            return lead(region, telling);
+            return lead(region, skips);
         }
-        return outside(region).isEmpty() ? null : move(region, stores, telling);
+        return outside(region).isEmpty() ? null : move(region, stores, skips);
     }
 
     private List<Peer> outside(Region region) {
         return region.peers().stream().filter(peer -> !stores.contains(peer.storeId())).toList();
     }
 
-    private Operator lead(Region region, Telling telling) {
+    private Operator lead(Region region, Telling skips) {
         Store target = cluster.stores().get(leaders);
         Reason reason = StoreFilter.check(cluster, target, Role.LEADER_TARGET, Priority.HIGH);
         try {
@@ -137,12 +141,14 @@ final class GrantHotRegion implements Scheduler {
         } catch (OperatorRefused e) {
             reason = Reason.CREATE_OPERATOR_FAILED;
         }
-        telling.target(region.id(), leaders, reason);
+        skips.target(region.id(), leaders, reason);
         return null;
     }
 
-    /** Moves one peer to one of {@code targets}: one that lies outside if there is any. */
-    private Operator move(Region region, List<Long> targets, Telling telling) {
+    /**
+     * Moves one peer to one of {@code targets}, preferring a peer outside the configured stores.
+     */
+    private Operator move(Region region, List<Long> targets, Telling skips) {
         List<Peer> from = outside(region).isEmpty() ? region.peers() : outside(region);
         RegionFit fit = Replicas.fit(cluster, region);
         for (Peer old : RegionPicker.shuffled(from, cluster.chance())) {
@@ -159,7 +165,7 @@ final class GrantHotRegion implements Scheduler {
                                                             source,
                                                             store,
                                                             Priority.HIGH,
-                                                            telling));
+                                                            skips));
             if (target == null) {
                 continue;
             }
@@ -168,7 +174,7 @@ final class GrantHotRegion implements Scheduler {
                 return Orders.movePeer(
                         cluster, region, name() + "-move", old.storeId(), wanted, Kind.REGION);
             } catch (OperatorRefused e) {
-                telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
             }
         }
         return null;

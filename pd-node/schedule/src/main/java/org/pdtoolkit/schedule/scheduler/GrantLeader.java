@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Gathers leaders on some stores, whatever else speaks against it. */
+/** Forces leaders onto the configured stores, overriding the usual restrictions. */
 final class GrantLeader implements Scheduler {
     private final Cluster cluster;
     private final Operators operators;
@@ -45,19 +45,19 @@ final class GrantLeader implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         List<Operator> found = new ArrayList<>();
-        stores.all().forEach((id, spans) -> grant(id, spans, telling, found));
+        stores.all().forEach((id, spans) -> grant(id, spans, skips, found));
         return found;
     }
 
-    private void grant(long storeId, List<KeySpan> spans, Telling telling, List<Operator> found) {
+    private void grant(long storeId, List<KeySpan> spans, Telling skips, List<Operator> found) {
         Region region =
                 regions.pick(
                         storeId,
                         Part.FOLLOWER,
                         spans,
-                        telling,
+                        skips,
                         regions::led,
                         regions::healthy,
                         regions.free(Priority.HIGH),
@@ -70,11 +70,14 @@ final class GrantLeader implements Scheduler {
                     Orders.forceLeader(cluster, region, name(), storeId, Kind.LEADER)
                             .priority(Priority.HIGH));
         } catch (OperatorRefused e) {
-            telling.target(region.id(), storeId, Reason.CREATE_OPERATOR_FAILED);
+            skips.target(region.id(), storeId, Reason.CREATE_OPERATOR_FAILED);
         }
     }
 
-    /** Two stores of the list would take leaders from each other for ever. */
+    /**
+     * Skips regions whose leader is already on a configured store. Otherwise two configured stores
+     * would take leaders from each other forever.
+     */
     private Reason ledElsewhere(Region region) {
         return stores.all().containsKey(region.leader().storeId())
                 ? Reason.STORE_REJECT_LEADER

@@ -12,8 +12,8 @@ import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
 import org.pdtoolkit.schedule.scheduler.HotStores.Question;
 
 /**
- * The hot peers of one store. They are sorted and sifted only when somebody asks: as a rule no
- * store has too much, and a hundred stores have a hundred thousand of them.
+ * The hot peers of one store. Sorting and filtering are lazy, because usually no store is
+ * overloaded and 100 stores can have 100,000 hot peers.
  */
 final class HotCandidates {
     private static final int TENTH = 10;
@@ -22,7 +22,7 @@ final class HotCandidates {
     private final Question question;
     private final List<HotPeer> peers;
 
-    /** Null until asked for, as is the next one. */
+    /** Computed on first use, as is {@link #tenth}. */
     private List<Candidate> movable;
 
     private Loads tenth;
@@ -32,7 +32,7 @@ final class HotCandidates {
         this.peers = peers;
     }
 
-    /** Those that may move now. */
+    /** Returns the peers that may be moved now. */
     List<Candidate> movable() {
         if (movable == null) {
             movable = movable(question, all());
@@ -40,7 +40,10 @@ final class HotCandidates {
         return movable;
     }
 
-    /** What the tenth hottest carries in each dimension; endless when there are fewer. */
+    /**
+     * Returns the tenth highest peer load in each dimension, or {@code Double.MAX_VALUE} if there
+     * are fewer than ten peers.
+     */
     Loads tenth() {
         if (tenth == null) {
             tenth = tenth(all());
@@ -64,7 +67,7 @@ final class HotCandidates {
         return hottest.stream().filter(one -> question.movable().test(one.peer())).toList();
     }
 
-    /** In turn the next one of each list. */
+    /** Takes peers alternately from both sorted lists, up to {@code most} peers. */
     private static List<Candidate> hottest(
             List<Candidate> byFirst, List<Candidate> bySecond, int most) {
         Set<Candidate> hottest = new LinkedHashSet<>();

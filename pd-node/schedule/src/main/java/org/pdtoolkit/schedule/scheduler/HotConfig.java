@@ -11,7 +11,7 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.Traffic;
 
 /**
- * A value for every {@link HotSetting}.
+ * The configuration of the hot region scheduler, with a value for every {@link HotSetting}.
  *
  * <p>Thread: safe, immutable.
  */
@@ -21,7 +21,7 @@ final class HotConfig {
     private static final List<String> BYTE_KEY = List.of("byte", "key");
     private static final List<String> QUERY_BYTE = List.of("query", "byte");
 
-    /** By the numbers of the settings. */
+    /** The values, indexed by setting ordinal. */
     private final Object[] values;
 
     private HotConfig(Object[] values) {
@@ -37,10 +37,10 @@ final class HotConfig {
     }
 
     /**
-     * What was stored. A version of PD that did not know a setting yet worked otherwise, and so
-     * does this one then. A number outside its range is replaced by the nearest valid one.
+     * Parses a persisted configuration. A missing setting keeps the behavior of the PD versions
+     * that predate it. An out-of-range number is clamped.
      *
-     * @param plain empty: the standard ones
+     * @param plain the persisted values, or an empty map for the defaults
      */
     static HotConfig stored(Map<String, Object> plain) {
         if (plain.isEmpty()) {
@@ -55,8 +55,10 @@ final class HotConfig {
     }
 
     /**
-     * @param plain what is not a setting does not count
-     * @throws SchedulerRefused if a value is bad
+     * Returns a copy with the given settings changed.
+     *
+     * @param plain the new values; unknown keys are ignored
+     * @throws SchedulerRefused if a value is invalid
      */
     HotConfig with(Map<String, Object> plain) {
         return with(plain, (setting, value) -> value);
@@ -147,18 +149,21 @@ final class HotConfig {
         return text(HotSetting.FORBID_RW_TYPE).equals(traffic.text());
     }
 
-    /** The second way to rank moves; else the first. */
+    /** Returns whether {@code rank-formula-version} is v2. */
     boolean rankedAnew() {
         return text(HotSetting.RANK_FORMULA_VERSION).equals("v2");
     }
 
-    /** Whether stores have to differ from the average at all. */
+    /**
+     * Returns whether both tolerance ratios are positive, so that stores are compared with the
+     * average load.
+     */
     boolean tolerant() {
         return number(HotSetting.SRC_TOLERANCE_RATIO) > 0
                 && number(HotSetting.DST_TOLERANCE_RATIO) > 0;
     }
 
-    /** What moves has to reach one of these rates. */
+    /** Returns the minimum hot rates. A move must reach at least one of them. */
     Loads leastRates() {
         return new Loads(
                 number(HotSetting.MIN_HOT_BYTE_RATE),
@@ -176,10 +181,11 @@ final class HotConfig {
     }
 
     /**
-     * The two dimensions that count, the weightier first. What stores do not report is replaced.
+     * Returns the two dimensions to balance, in priority order. Dimensions that stores do not
+     * report are replaced by fallbacks.
      *
-     * @param queries whether stores report them
-     * @param cpu whether stores report it
+     * @param queries whether stores report query statistics
+     * @param cpu whether stores report CPU statistics
      */
     List<Dimension> dimensions(HotKind kind, boolean queries, boolean cpu) {
         HotSetting setting = HotSetting.READ_PRIORITIES;
@@ -218,7 +224,7 @@ final class HotConfig {
         return setting == HotSetting.WRITE_PEER_PRIORITIES ? BYTE_KEY : QUERY_BYTE;
     }
 
-    /** To be stored. */
+    /** Returns the configuration in its persisted form. */
     Map<String, Object> plain() {
         Map<String, Object> plain = new LinkedHashMap<>();
         for (HotSetting setting : HotSetting.values()) {
@@ -227,7 +233,10 @@ final class HotConfig {
         return plain;
     }
 
-    /** As PD's API lists it: what really counts, without what is not set. */
+    /**
+     * Returns the configuration as PD's API shows it: with effective values, and without unset
+     * settings.
+     */
     Map<String, Object> shown(boolean queries, boolean cpu) {
         Map<String, Object> shown = plain();
         for (HotSetting setting :

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import org.pdtoolkit.schedule.hot.Loads;
 
 /**
- * What stores have carried in the last minutes. A store gives or takes only if it has been hot or
- * cool all the time: a load that comes and goes would else drive regions back and forth.
+ * Samples of the store loads over the last minutes. A store is a source or target only if it was
+ * hot or cold in every sample. Otherwise a fluctuating load would move regions back and forth.
  */
 final class HotHistory {
-    /** When the time between two samples is not set. */
+    /** The number of samples if no sample interval is set. */
     private static final int SAMPLES = 10;
 
     private record Sample(Loads own, Loads average) {}
@@ -24,7 +24,7 @@ final class HotHistory {
     private final long intervalMillis;
     private final int size;
 
-    /** For each kind of load the samples by the ids of the stores; the oldest come first. */
+    /** The samples for each kind of load, oldest first. Each sample is keyed by store id. */
     private final Map<HotKind, Deque<Map<Long, Sample>>> samples = new EnumMap<>(HotKind.class);
 
     private long sampledAt = Long.MIN_VALUE;
@@ -36,14 +36,16 @@ final class HotHistory {
         size = durationMillis <= 0 ? 0 : (int) Math.min(wanted, 1_000);
     }
 
-    /** This one, or an empty one if other times are set. */
+    /**
+     * Returns this history if the duration and interval are unchanged, or else an empty history.
+     */
     HotHistory with(long duration, long interval) {
         return duration == durationMillis && interval == intervalMillis
                 ? this
                 : new HotHistory(duration, interval);
     }
 
-    /** Takes a sample of everything when it is time for it. */
+    /** Samples the loads of all kinds and stores if the sample interval has elapsed. */
     void sample(long now, Function<HotKind, List<HotStore>> stores) {
         boolean due = sampledAt == Long.MIN_VALUE || now - sampledAt >= intervalMillis;
         if (size == 0 || !due) {
@@ -65,10 +67,10 @@ final class HotHistory {
     }
 
     /**
-     * Whether there are enough samples and all of them say the same of a store.
+     * Returns whether the history is full and the condition holds for the store in every sample.
      *
-     * @param condition of the store's load and the average
-     * @param unknown what a sample says of a store that was not in it
+     * @param condition a test of the store's load against the average load
+     * @param unknown the result for a sample that does not include the store
      */
     boolean always(
             HotKind kind, long storeId, boolean unknown, BiPredicate<Loads, Loads> condition) {

@@ -5,15 +5,15 @@ import org.pdtoolkit.schedule.hot.HotPeers;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
 
-/** The loads that {@link BalanceHotRegion} evens out, each for itself. */
+/** The kinds of load that {@link BalanceHotRegion} balances separately. */
 enum HotKind {
-    /** What is written to all peers; evened out by moving them. */
+    /** The write load of all peers, balanced by moving peers. */
     WRITE_PEER(Traffic.WRITE, false),
-    /** What leading costs when much is written; evened out by other leaders. */
+    /** The extra write load of leaders, balanced by transferring leaders. */
     WRITE_LEADER(Traffic.WRITE, true),
-    /** What is read, by moving peers that do not lead. */
+    /** The read load, balanced by moving peers that are not leaders. */
     READ_PEER(Traffic.READ, false),
-    /** What is read, by other leaders, which may also be new peers. */
+    /** The read load, balanced by transferring leaders, if necessary to new peers. */
     READ_LEADER(Traffic.READ, true);
 
     private final Traffic traffic;
@@ -28,7 +28,7 @@ enum HotKind {
         return traffic;
     }
 
-    /** Whether leaders move; else peers. */
+    /** Returns true if this kind moves leaders, and false if it moves peers. */
     boolean leaders() {
         return leaders;
     }

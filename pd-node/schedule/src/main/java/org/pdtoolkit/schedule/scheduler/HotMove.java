@@ -3,13 +3,14 @@ package org.pdtoolkit.schedule.scheduler;
 import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
 
 /**
- * Something that would even out the load of two stores.
+ * A candidate move that balances the load of two stores.
  *
- * @param peer goes from {@code from} to {@code to}
- * @param back goes the other way at the same time, so that only the difference moves; null for none
- * @param verdict how good that is
- * @param first what moves in the weightier dimension
- * @param second what moves in the other one
+ * @param peer the peer that moves from {@code from} to {@code to}
+ * @param back the peer that moves in the opposite direction (the revert move), so that only the
+ *     difference in load moves, or null
+ * @param verdict the rating of the move
+ * @param first the load moved in the first-priority dimension
+ * @param second the load moved in the second-priority dimension
  */
 record HotMove(
         HotStore from,
@@ -21,9 +22,12 @@ record HotMove(
         double second) {
 
     /**
-     * @param rank the higher the better; 0: only together with a move back, below 0: not at all
-     * @param first how good it is for the weightier dimension, see {@link HotZones}
-     * @param second how good it is for the other one
+     * The rating of a move.
+     *
+     * @param rank higher is better; 0 is useful only with a revert move, and a negative rank is
+     *     useless
+     * @param first the score in the first-priority dimension, see {@link HotZones}
+     * @param second the score in the second-priority dimension
      */
     record Verdict(int rank, int first, int second) {
         static final Verdict USELESS = new Verdict(-1, 0, 0);

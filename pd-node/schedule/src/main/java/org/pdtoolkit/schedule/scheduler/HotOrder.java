@@ -5,8 +5,8 @@ import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.Loads;
 
 /**
- * Which store is to give or to take first: the hottest and the coolest one, and of equal ones that
- * with less on its way. Loads are compared in steps, or noise would decide.
+ * Orders source stores hottest first and target stores coldest first. Ties go to the store with
+ * less pending load. Loads are compared in discrete steps so that noise does not affect the order.
  */
 final class HotOrder {
     private final HotKind kind;
@@ -14,10 +14,10 @@ final class HotOrder {
     private final Loads steps;
     private final double countStep;
 
-    /** What the hottest store surely has to give. */
+    /** The highest {@link HotStore#least} load of any store. */
     private final Loads hottest;
 
-    /** What the coolest store surely has already. */
+    /** The lowest {@link HotStore#most} load of any store. */
     private final Loads coolest;
 
     HotOrder(HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
@@ -31,7 +31,7 @@ final class HotOrder {
         coolest = stores.stream().map(HotStore::most).reduce(Loads::min).orElse(Loads.NONE);
     }
 
-    /** Above 0: {@code some} is to give first. */
+    /** Returns a positive number if {@code some} is the better source. */
     int bySource(HotStore some, HotStore other) {
         if (some == other) {
             return 0;
@@ -45,7 +45,7 @@ final class HotOrder {
         return steadier(some, other);
     }
 
-    /** Above 0: {@code some} is to take first. */
+    /** Returns a positive number if {@code some} is the better target. */
     int byTarget(HotStore some, HotStore other) {
         if (some == other) {
             return 0;

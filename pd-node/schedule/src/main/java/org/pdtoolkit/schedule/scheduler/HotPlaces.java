@@ -17,29 +17,29 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
- * Whether a hot peer may go to a store. Asked for moves that would be good, which are few; what was
- * found out about a region holds for the round.
+ * Checks whether a hot peer may move to a store. Only the few promising moves are checked, and the
+ * result for each region is cached for the round.
  */
 final class HotPlaces {
     /**
-     * @param fit null: the region has to stay where it is
+     * @param fit the region's rule fit, or null if the region cannot be moved
      */
     private record Known(Region region, RegionFit fit) {}
 
     private final Cluster cluster;
     private final HotKind kind;
-    private final Telling telling;
+    private final Telling skips;
     private final RegionPicker regions;
     private final Map<Long, Known> known = new HashMap<>();
 
-    HotPlaces(Cluster cluster, Operators operators, HotKind kind, Telling telling) {
+    HotPlaces(Cluster cluster, Operators operators, HotKind kind, Telling skips) {
         this.cluster = cluster;
         this.kind = kind;
-        this.telling = telling;
+        this.skips = skips;
         regions = new RegionPicker(cluster, operators);
     }
 
-    /** The region of a peer; null when it has to stay where it is. */
+    /** Returns the peer's region, or null if the region cannot be moved. */
     Region movable(HotPeer peer) {
         Known region = known(peer);
         return region.fit() == null ? null : region.region();
@@ -55,7 +55,7 @@ final class HotPlaces {
                     }
                     Reason reason = against(region, peer.storeId());
                     if (reason != null) {
-                        telling.region(id, peer.storeId(), reason);
+                        skips.region(id, peer.storeId(), reason);
                         return new Known(region, null);
                     }
                     return new Known(region, Replicas.fit(cluster, region));
@@ -79,14 +79,17 @@ final class HotPlaces {
                 : reason;
     }
 
-    /** What is known of a hot peer may be older than what is known of its region. */
+    /**
+     * Returns whether the peer or leader is still on the store. Hot statistics may be older than
+     * the region metadata.
+     */
     private boolean isThere(Region region, long storeId) {
         return kind.leaders()
                 ? region.leader().storeId() == storeId
                 : region.peerOn(storeId) != null;
     }
 
-    /** The leader's store makes the snapshot for the new peer. */
+    /** Returns whether the leader's store can send the snapshot for the new peer. */
     private boolean canBeSent(Region region) {
         Store sender = cluster.stores().get(region.leader().storeId());
         return sender != null
@@ -99,7 +102,7 @@ final class HotPlaces {
                                 Priority.MEDIUM);
     }
 
-    /** Whether the store's state lets it take anything at all. */
+    /** Returns whether the store's state allows it to be a target. */
     boolean open(Store store) {
         Role role = kind.leaders() ? Role.LEADER_TARGET : Role.HOT_REGION_TARGET;
         Reason reason = StoreFilter.check(cluster, store, role, Priority.HIGH);
@@ -107,12 +110,12 @@ final class HotPlaces {
             reason = StoreFilter.specialTarget(store, StoreFilter.HOT_REGION_USE);
         }
         if (reason != null) {
-            telling.target(0, store.id(), reason);
+            skips.target(0, store.id(), reason);
         }
         return reason == null;
     }
 
-    /** Whether the peer may go from its store to another one that is open. */
+    /** Returns whether the peer may move to a store that has passed {@link #open}. */
     boolean fits(HotPeer peer, Store to) {
         Region region = movable(peer);
         if (region == null) {
@@ -120,7 +123,7 @@ final class HotPlaces {
         }
         Reason reason = against(region, peer, to);
         if (reason != null) {
-            telling.target(region.id(), to.id(), reason);
+            skips.target(region.id(), to.id(), reason);
         }
         return reason == null;
     }
@@ -134,7 +137,8 @@ final class HotPlaces {
             return Reason.STORE_NOT_MATCH_RULE;
         }
         if (kind.leaders() && there == null) {
-            // Writes cost the same wherever the peers are, so only a leader's extra load moves.
+            // Moving a peer does not reduce the write load, so hot write leaders only transfer to
+            // existing peers.
             Reason reason =
                     kind == HotKind.WRITE_LEADER
                             ? Reason.STORE_NOT_MATCH_RULE

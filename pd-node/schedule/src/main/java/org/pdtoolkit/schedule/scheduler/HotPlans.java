@@ -12,14 +12,14 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operator.Status;
 
 /**
- * The operators of the hot region scheduler, until heartbeats show what they did. So long their
- * regions stay where they are, and their load counts where it will be.
+ * Tracks the hot region scheduler's operators until heartbeats reflect their effect. Until then,
+ * their regions are not scheduled again and their load is attributed to the target store.
  */
 final class HotPlans {
     /**
-     * What will change on a store.
+     * The pending load change of a store.
      *
-     * @param peers hot ones, more or fewer
+     * @param peers the change in the number of hot peers
      */
     record Pending(Loads reads, Loads writes, double peers) {
         static final Pending NONE = new Pending(Loads.NONE, Loads.NONE, 0);
@@ -37,18 +37,23 @@ final class HotPlans {
     }
 
     /**
-     * @param to 0: the region is split, and what remains is less for all of {@code from}
-     * @param settlingMillis until reports show the change
+     * @param to the target store, or 0 for a split, which only reduces the load of the stores in
+     *     {@code from}
+     * @param settlingMillis how long heartbeats take to reflect the change
      */
     private record Plan(
             Operator operator, List<Long> from, long to, Pending load, long settlingMillis) {
 
-        /** When it ended; the largest number while it runs or may still start. */
+        /**
+         * Returns the operator's end time, or {@code Long.MAX_VALUE} if it is running or may still
+         * start.
+         */
         private long endedAt(long now) {
             if (operator.status().ended()) {
                 return operator.endedAt();
             }
-            // One that was not even offered stays as it was made.
+            // An operator that was never submitted stays in CREATED, so treat it as ended once it
+            // expires.
             long expiry = operator.createdAt() + Operator.EXPIRE_MILLIS;
             return operator.status() == Status.CREATED && now >= expiry ? expiry : Long.MAX_VALUE;
         }
@@ -65,7 +70,7 @@ final class HotPlans {
 
     private final HotPeers hot;
 
-    /** By the ids of the regions. */
+    /** The tracked operators, keyed by region id. */
     private final Map<Long, Plan> plans = new LinkedHashMap<>();
 
     HotPlans(HotPeers hot) {
@@ -77,8 +82,8 @@ final class HotPlans {
     }
 
     /**
-     * @param peer whose load moves
-     * @param to a store; 0: none, the region is split
+     * @param peer the peer whose load moves
+     * @param to the target store, or 0 if the region is split
      */
     void add(Operator operator, HotPeer peer, List<Long> from, long to, long settlingMillis) {
         Pending load =
@@ -99,9 +104,9 @@ final class HotPlans {
     }
 
     /**
-     * What will change, by the ids of the stores.
+     * Returns the pending load changes, keyed by store id.
      *
-     * @param weight how many times it counts
+     * @param weight the multiplier for pending load
      */
     Map<Long, Pending> changes(double weight, long now) {
         Map<Long, Pending> changes = new HashMap<>();

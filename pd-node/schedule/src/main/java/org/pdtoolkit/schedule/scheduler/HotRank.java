@@ -7,18 +7,18 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /**
- * Says how good a move is. There are two ways: {@link HotRankV1} and {@link HotRankV2}.
+ * Ranks candidate moves, using formula {@link HotRankV1} or {@link HotRankV2}.
  *
- * <p>Both know a weightier and another dimension, and want to make both even, or at least one of
- * them without harm to the other.
+ * <p>Both formulas consider a first-priority and a second-priority dimension. They try to balance
+ * both dimensions, or at least one without worsening the other.
  */
 abstract class HotRank {
-    /** Stores whose loads deviate by less are even enough. */
+    /** The relative standard deviation below which stores count as balanced. */
     private static final double DEVIATION_FIRST = 0.05;
 
     private static final double DEVIATION_SECOND = 0.1;
 
-    /** How much more a load counts that is on its way, the more the closer two stores are. */
+    /** Amplifies pending load. The amplification grows as the loads of two stores converge. */
     private static final double PENDING_FACTOR = 2;
 
     final HotKind kind;
@@ -45,8 +45,11 @@ abstract class HotRank {
     }
 
     /**
-     * @param firstMoved load that goes from the one to the other; below 0: it comes back
-     * @param secondMoved the same in the other dimension
+     * Rates a move.
+     *
+     * @param firstMoved the load moved from source to target in the first dimension; negative if
+     *     the net load moves to the source
+     * @param secondMoved the same for the second dimension
      */
     final Verdict judge(HotStore from, HotStore to, double firstMoved, double secondMoved) {
         return firstMoved < leastRates.of(first) && secondMoved < leastRates.of(second)
@@ -56,24 +59,31 @@ abstract class HotRank {
 
     abstract Verdict verdict(HotStore from, HotStore to, double firstMoved, double secondMoved);
 
-    /** Whether a condition holds in the dimensions that decide whether a store is hot or cool. */
+    /**
+     * Returns whether the condition holds in the dimensions that classify a store as hot or cold.
+     */
     abstract boolean decides(Predicate<Dimension> condition);
 
-    /** The rank of a move that is good for one dimension only. */
+    /** Returns whether a move of this rank improves only the given dimension. */
     abstract boolean onlyFor(Dimension dimension, int rank);
 
     abstract boolean usable(HotMove move);
 
-    /** Whether a move back could make a better one of it. */
+    /** Returns whether adding a revert move could improve the move. */
     abstract boolean wantsMoveBack(Verdict verdict, HotMove best);
 
-    /** Above 0: the peers of {@code some} are the better ones to move. The ranks are equal. */
+    /**
+     * Compares two moves of equal rank. Returns a positive number if {@code some} moves the better
+     * peers.
+     */
     abstract int comparePeers(HotMove some, HotMove other);
 
-    /** In which dimensions a move helps: a label of PD's metrics. */
+    /**
+     * Returns the dimensions that a move of this rank improves, as a label value of PD's metrics.
+     */
     abstract String helps(int rank);
 
-    /** Whether all stores are so even already that the move does more harm than good. */
+    /** Returns whether the stores are already so balanced that the move should be skipped. */
     final boolean pointless(HotStore from, int rank) {
         if (!config.tolerant()) {
             return false;
@@ -85,12 +95,12 @@ abstract class HotRank {
                 || (secondEven && onlyFor(second, rank));
     }
 
-    /** The stores from which to move first come first. */
+    /** Returns the stores sorted with the best source first. */
     final List<HotStore> sources(List<HotStore> stores) {
         return stores.stream().sorted((one, other) -> order.bySource(other, one)).toList();
     }
 
-    /** The stores to which to move first come first. */
+    /** Returns the stores sorted with the best target first. */
     final List<HotStore> targets(List<HotStore> stores) {
         return stores.stream().sorted((one, other) -> order.byTarget(other, one)).toList();
     }
@@ -110,7 +120,9 @@ abstract class HotRank {
         return comparison > 0;
     }
 
-    /** Whether the gap is wide enough for a further move, with all that is on its way. */
+    /**
+     * Returns whether the load gap, after pending load is applied, is wide enough for another move.
+     */
     final boolean gapRemains(HotStore from, HotStore to, Dimension dimension) {
         double source = from.current().of(dimension);
         double target = to.current().of(dimension);
@@ -121,7 +133,7 @@ abstract class HotRank {
         return source - weight * from.pending(dimension) > target + weight * to.pending(dimension);
     }
 
-    /** Compares what two moves carry, in steps. */
+    /** Compares the loads of two moves in discrete steps. */
     static int compareLoads(Dimension dimension, double some, double other) {
         double step = dimension == Dimension.BYTE ? 100 : 10;
         return Long.compare((long) (some / step), (long) (other / step));

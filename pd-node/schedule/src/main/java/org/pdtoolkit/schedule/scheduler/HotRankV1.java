@@ -6,8 +6,8 @@ import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /**
- * Ranks moves by whether the target still has less than the source afterwards. So did PD before
- * 6.4; it knows no moves back.
+ * Ranks a move by whether the target's load stays below the source's load afterwards. This is PD's
+ * formula before 6.4, and it has no revert moves.
  */
 final class HotRankV1 extends HotRank {
     HotRankV1(HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
@@ -57,7 +57,7 @@ final class HotRankV1 extends HotRank {
                 || ratio(from, to, dimension, moved) <= config.number(HotSetting.MINOR_DEC_RATIO);
     }
 
-    /** What the target will have for each unit that stays. */
+    /** Returns the ratio of target load to source load after the move. */
     private static double ratio(HotStore from, HotStore to, Dimension dimension, double moved) {
         double source = from.least().of(dimension) - moved;
         return (to.most().of(dimension) + moved) / Math.max(source, 1);
@@ -78,7 +78,10 @@ final class HotRankV1 extends HotRank {
         return false;
     }
 
-    /** More where it helps; less where it does not, for that calms things down. */
+    /**
+     * Prefers more load in the dimensions that the move improves, and less load in the others to
+     * limit side effects.
+     */
     @Override
     int comparePeers(HotMove some, HotMove other) {
         if (kind == HotKind.WRITE_LEADER) {

@@ -5,9 +5,9 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
-/** Ranks moves by {@link HotZones} in both dimensions. */
+/** Ranks a move by its {@link HotZones} scores in both dimensions. */
 final class HotRankV2 extends HotRank {
-    /** Less than a byte, key or query is nothing. */
+    /** Pending load below one byte, key or query counts as zero. */
     private static final double NOTHING = 1;
 
     private final HotZones firstZones;
@@ -58,7 +58,7 @@ final class HotRankV2 extends HotRank {
         if (score <= 0) {
             return score;
         }
-        // Close to the aim, everything that is on its way has to arrive first.
+        // Nearly balanced stores must wait until their pending moves have finished.
         boolean arrived = from.pending(dimension) + to.pending(dimension) < NOTHING;
         boolean sure =
                 down >= least
@@ -108,7 +108,10 @@ final class HotRankV2 extends HotRank {
         return decisive != 0 ? decisive : secondDecides ? byFirst : bySecond;
     }
 
-    /** On the way to balance more is better; where it is reached or passed, less is. */
+    /**
+     * Compares by score, then prefers more load if the move falls short of balance, and less load
+     * otherwise.
+     */
     private static int compare(
             Dimension dimension, int score, int otherScore, double load, double otherLoad) {
         if (score != otherScore) {

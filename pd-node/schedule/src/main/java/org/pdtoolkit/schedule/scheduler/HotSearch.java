@@ -19,22 +19,26 @@ import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
 import org.pdtoolkit.schedule.store.Priority;
 
 /**
- * Looks for the one move that evens out one kind of load best: each hot peer of each store that has
- * too much, to each store that has too little.
+ * Searches for the best move for one kind of load by trying each hot peer of each overloaded store
+ * against each underloaded store.
  */
 final class HotSearch {
-    /** TiFlash takes longer to take a peer in, so it has to be worth more. */
+    /** Extra tolerance for TiFlash, where adding a peer takes longer. */
     private static final double TIFLASH_TOLERANCE = 0.1;
 
-    /** Before every move: a region with too much load does harm wherever it is. */
+    /** Ranks a split above every move, because an overly hot region overloads any store. */
     private static final Verdict SPLIT = new Verdict(5, 0, 0);
 
-    /** So many moves are looked at, the most promising first: everything else has to wait. */
+    /**
+     * The maximum number of moves to evaluate, most promising first. The search blocks all other
+     * scheduling work.
+     */
     private static final int LOOKS = 200_000;
 
     /**
-     * @param rank what the move is good by
-     * @param operators one for the peer, and one for the peer that moves back
+     * @param rank the formula that rated the move
+     * @param operators the operator for the peer, followed by the operator for the revert move, if
+     *     any
      */
     record Found(HotRank rank, HotMove move, List<Operator> operators) {
         boolean split() {
@@ -48,7 +52,7 @@ final class HotSearch {
     private final HotRank rank;
     private final HotHistory history;
     private final List<HotStore> stores;
-    private final Telling telling;
+    private final Telling skips;
     private final HotPlaces places;
     private final HotSplits splits;
     private Found best;
@@ -61,21 +65,22 @@ final class HotSearch {
             HotRank rank,
             HotHistory history,
             List<HotStore> stores,
-            Telling telling) {
+            Telling skips) {
         this.cluster = cluster;
         this.kind = rank.kind;
         this.config = config;
         this.rank = rank;
         this.history = history;
         this.stores = stores;
-        this.telling = telling;
-        places = new HotPlaces(cluster, operators, kind, telling);
+        this.skips = skips;
+        places = new HotPlaces(cluster, operators, kind, skips);
         splits = new HotSplits(cluster, kind.traffic());
     }
 
     /**
-     * @param movesBack whether to look for pairs of which one goes each way
-     * @return null when nothing helps
+     * Returns the best move, or null if no move helps.
+     *
+     * @param movesBack whether to also try pairs of a move and a revert move
      */
     Found best(boolean movesBack) {
         List<HotStore> sources = rank.sources(stores).stream().filter(this::gives).toList();
@@ -106,7 +111,7 @@ final class HotSearch {
         return some.store().info().tiflash() == other.store().info().tiflash();
     }
 
-    /** Whether it has more than its share, now and all the time before. */
+    /** Returns whether the store's load is above average, both now and in all history samples. */
     private boolean gives(HotStore store) {
         if (store.hotPeers() == 0 || !takesPart(store)) {
             return false;
@@ -117,12 +122,12 @@ final class HotSearch {
                         && history.always(
                                 kind, store.id(), false, (own, mean) -> above(own, mean, ratio));
         if (!hot) {
-            telling.source(store.id(), Reason.STORE_SCORE_DISALLOWED);
+            skips.source(store.id(), Reason.STORE_SCORE_DISALLOWED);
         }
         return hot;
     }
 
-    /** Whether it has less than its share, now and all the time before. */
+    /** Returns whether the store's load is below average, both now and in all history samples. */
     private boolean takes(HotStore store) {
         if (!takesPart(store) || !places.open(store.store())) {
             return false;
@@ -133,7 +138,7 @@ final class HotSearch {
                         && history.always(
                                 kind, store.id(), true, (own, mean) -> below(own, mean, ratio));
         if (!cool) {
-            telling.target(0, store.id(), Reason.STORE_SCORE_DISALLOWED);
+            skips.target(0, store.id(), Reason.STORE_SCORE_DISALLOWED);
         }
         return cool;
     }
@@ -155,7 +160,10 @@ final class HotSearch {
         return rank.decides(dimension -> own.of(dimension) * ratio < average.of(dimension));
     }
 
-    /** A peer that carries a large part of its store's load would only move the trouble. */
+    /**
+     * Splits a region whose peer carries a large share of the store's load, because moving that
+     * peer would only move the hotspot.
+     */
     private Found splitTooHot(HotStore store) {
         if (!splits.possible()) {
             return null;
@@ -193,7 +201,7 @@ final class HotSearch {
         }
     }
 
-    /** Remembers the move if it is the best so far and can be made. */
+    /** Rates the move, and keeps it if it is feasible and the best so far. */
     private Verdict consider(HotStore from, HotStore to, Candidate peer, Candidate back) {
         looks++;
         double first = moved(rank.first, peer, back);
@@ -222,7 +230,7 @@ final class HotSearch {
         return back == null ? there : there - back.loads().of(dimension);
     }
 
-    /** Empty when one of them cannot be made. */
+    /** Returns the operators for the move, or an empty list if any of them cannot be created. */
     private List<Operator> operators(HotMove move) {
         List<HotPeer> peers = new ArrayList<>(List.of(move.peer().peer()));
         if (move.back() != null) {
@@ -246,7 +254,7 @@ final class HotSearch {
                                 .priority(Priority.HIGH)
                                 .info("dimension", rank.helps(move.verdict().rank())));
             } catch (OperatorRefused e) {
-                telling.target(regions.get(i).id(), to, Reason.CREATE_OPERATOR_FAILED);
+                skips.target(regions.get(i).id(), to, Reason.CREATE_OPERATOR_FAILED);
                 return List.of();
             }
         }

@@ -14,60 +14,60 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 /** The settings of {@link BalanceHotRegion}, with PD's names and defaults, in PD's order. */
 enum HotSetting {
-    /** Bytes a second: with less in both dimensions, a peer is not worth moving. */
+    /** In bytes per second. A peer below the minimum rates in both dimensions is not moved. */
     MIN_HOT_BYTE_RATE("min-hot-byte-rate", NUMBER, 100.0),
     MIN_HOT_KEY_RATE("min-hot-key-rate", NUMBER, 10.0),
     MIN_HOT_QUERY_RATE("min-hot-query-rate", NUMBER, 10.0),
     MIN_HOT_CPU_RATE("min-hot-cpu-rate", NUMBER, 10.0),
-    /** After so many reports, loads show a move that is done. */
+    /** The number of heartbeat intervals until the statistics reflect a finished move. */
     MAX_ZOMBIE_ROUNDS("max-zombie-rounds", COUNT, 3L),
-    /** How many times a move that is on its way counts. */
+    /** The multiplier for the load of pending moves. */
     PENDING_WEIGHT("pending-weight", NUMBER, 1.0),
-    /** So many peers of a store are looked at. */
+    /** The maximum number of hot peers considered per store. */
     MAX_PEER_NUMBER("max-peer-number", COUNT, 1_000L),
-    /** Stores whose loads differ by less than this part of the highest one are equal. */
+    /** Store loads that differ by less than this fraction of the highest load count as equal. */
     BYTE_RATE_RANK_STEP_RATIO("byte-rate-rank-step-ratio", NUMBER, 0.05),
     KEY_RATE_RANK_STEP_RATIO("key-rate-rank-step-ratio", NUMBER, 0.05),
     QUERY_RATE_RANK_STEP_RATIO("query-rate-rank-step-ratio", NUMBER, 0.05),
     CPU_RATE_RANK_STEP_RATIO("cpu-rate-rank-step-ratio", NUMBER, 0.05),
     COUNT_RANK_STEP_RATIO("count-rank-step-ratio", NUMBER, 0.01),
-    /** Two stores are even when the lower load is this part of the higher one. */
+    /** Two stores are balanced when the lower load reaches this fraction of the higher load. */
     GREAT_DEC_RATIO("great-dec-ratio", NUMBER, 0.95),
-    /** For v1 only. */
+    /** Used only by rank formula v1. */
     MINOR_DEC_RATIO("minor-dec-ratio", NUMBER, 0.99),
-    /** A store gives when it has so many times the average load. */
+    /** A store is a source if its load exceeds the average multiplied by this ratio. */
     SRC_TOLERANCE_RATIO("src-tolerance-ratio", NUMBER, 1.05),
-    /** A store takes when so many times its load is below the average. */
+    /** A store is a target if its load multiplied by this ratio is below the average. */
     DST_TOLERANCE_RATIO("dst-tolerance-ratio", NUMBER, 1.05),
     WRITE_LEADER_PRIORITIES("write-leader-priorities", WORDS, List.of("query", "byte")),
     WRITE_PEER_PRIORITIES("write-peer-priorities", WORDS, List.of("byte", "key")),
     READ_PRIORITIES("read-priorities", WORDS, List.of("cpu", "byte")),
-    /** For v1 only: a store has to be hot or cool in both dimensions. */
+    /** Requires a store to be hot or cold in both dimensions. Used only by rank formula v1. */
     STRICT_PICKING_STORE("strict-picking-store", SWITCH, true),
     ENABLE_FOR_TIFLASH("enable-for-tiflash", SWITCH, true),
-    /** Empty: v1. */
+    /** An empty string means v1. */
     RANK_FORMULA_VERSION("rank-formula-version", TEXT, "v2"),
-    /** {@code read} or {@code write}: these are left alone. */
+    /** Disables scheduling of {@code read} or {@code write} load. */
     FORBID_RW_TYPE("forbid-rw-type", TEXT, "none"),
-    /** A peer with more than this part of its store's load is to be split. */
+    /** A region is split if its peer carries more than this fraction of the store's load. */
     SPLIT_THRESHOLDS("split-thresholds", NUMBER, 0.2),
-    /** A store has to be hot or cool for so long; 0: at once. */
+    /** How long a store must stay hot or cold before it is scheduled; 0 disables the wait. */
     HISTORY_SAMPLE_DURATION("history-sample-duration", DURATION, 300_000L),
     HISTORY_SAMPLE_INTERVAL("history-sample-interval", DURATION, 30_000L);
 
-    /** What a value is. */
+    /** The type of a setting's value. */
     enum Form {
-        /** {@code Double}. */
+        /** A {@code Double}. */
         NUMBER("float64"),
-        /** {@code Long}. */
+        /** A {@code Long}. */
         COUNT("int"),
-        /** {@code Boolean}, which PD writes as a text. */
+        /** A {@code Boolean}, which PD serializes as a string. */
         SWITCH("bool"),
-        /** {@code String}. */
+        /** A {@code String}. */
         TEXT("string"),
-        /** {@code List<String>}. */
+        /** A {@code List<String>}. */
         WORDS("[]string"),
-        /** {@code Long}, milliseconds. */
+        /** A {@code Long}, in milliseconds. */
         DURATION("time.Duration");
 
         private final String goType;
@@ -100,9 +100,9 @@ enum HotSetting {
     }
 
     /**
-     * Reads a value that a client sent or that was stored.
+     * Parses a value from a request or from storage.
      *
-     * @throws SchedulerRefused if it is something else
+     * @throws SchedulerRefused if the value has the wrong type
      */
     Object read(Object plain) {
         return switch (form) {
@@ -123,7 +123,7 @@ enum HotSetting {
         };
     }
 
-    /** PD takes the text only, which its own shell cannot send. */
+    /** Accepts a boolean or a string. PD accepts only the string, which pd-ctl cannot send. */
     private Object readSwitch(Object plain) {
         if (plain instanceof Boolean) {
             return plain;
@@ -175,7 +175,7 @@ enum HotSetting {
         };
     }
 
-    /** Returns the value of {@link #read} that is nearest to {@code value} and within the range. */
+    /** Clamps a value returned by {@link #read} to the setting's range. */
     Object clamp(Object value) {
         if (!(value instanceof Number number)) {
             return value;
@@ -184,7 +184,7 @@ enum HotSetting {
         return form == Form.NUMBER ? (Object) clamped : (Object) (long) clamped;
     }
 
-    /** Refuses a value of {@link #read} that is outside the range. */
+    /** Throws if a value returned by {@link #read} is outside the setting's range. */
     void checkRange(Object value) {
         if (value instanceof Number number
                 && !(number.doubleValue() >= range().min && number.doubleValue() <= range().max)) {
@@ -201,7 +201,7 @@ enum HotSetting {
         throw SchedulerRefused.wrongType(plain, "hotRegionSchedulerParam." + text, form.goType);
     }
 
-    /** In the form that PD stores and lists. */
+    /** Converts a value to the form that PD persists and returns. */
     Object write(Object value) {
         return switch (form) {
             case SWITCH -> String.valueOf(value);

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Splits regions that carry too much to be moved, or are too large. */
+/** Splits regions that are too hot or too large to move. */
 final class HotSplits {
     private final Cluster cluster;
     private final HotBuckets buckets;
@@ -27,19 +27,22 @@ final class HotSplits {
         buckets = cluster.hot().buckets();
     }
 
-    /** Whether it is known where the load of a region lies. */
+    /** Returns whether bucket statistics are available to choose split keys. */
     boolean possible() {
         return buckets.inUse();
     }
 
-    /** Splits a region where half of its load is; null when that cannot be done. */
+    /**
+     * Returns an operator that splits the region's load in half, or null if no such split is
+     * possible.
+     */
     Operator byLoad(Region region, List<Dimension> dimensions) {
         long degree = cluster.settings().count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
         List<Bucket> hot = buckets.of(region, degree);
         if (hot.size() < 2) {
             return null;
         }
-        // Buckets do not tell what they cost.
+        // Buckets have no CPU statistics.
         Dimension dimension =
                 dimensions.stream()
                         .filter(d -> d != Dimension.CPU)
@@ -75,14 +78,20 @@ final class HotSplits {
         return within ? key : null;
     }
 
-    /** Whether a region takes so long to be copied that it is better to split it first. */
+    /**
+     * Returns whether the region exceeds {@code max-movable-hot-peer-size} and should be split
+     * instead of moved.
+     */
     boolean tooLarge(Region region) {
         return possible()
                 && region.flow().sizeMib()
                         > cluster.settings().count(Setting.MAX_MOVABLE_HOT_PEER_SIZE);
     }
 
-    /** Splits a region in the middle of its data; null when that cannot be done. */
+    /**
+     * Returns an operator that splits the region's data in half, or null if no such split is
+     * possible.
+     */
     Operator bySize(Region region) {
         Bytes key = buckets.middle(region);
         return key == null ? null : at(region, key);

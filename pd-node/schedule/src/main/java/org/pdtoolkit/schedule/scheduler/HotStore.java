@@ -6,16 +6,16 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * A store with one kind of load, as it is and as it will be when all moves are through.
+ * The current and predicted load of a store, for one kind of load.
  *
- * @param current as its heartbeats say
- * @param future with what was moved and is not in its heartbeats yet
- * @param least the lower one of both: what it surely has to give
- * @param most the higher one of both: what it surely has already
- * @param hotPeers how many it has now
- * @param pendingPeers how many are on their way, in or out
- * @param average of all stores that are compared with it
- * @param deviation of them, as a part of the average
+ * @param current the load reported by heartbeats
+ * @param future the current load plus pending moves that heartbeats do not reflect yet
+ * @param least the minimum of current and future, used when the store is a source
+ * @param most the maximum of current and future, used when the store is a target
+ * @param hotPeers the current number of hot peers
+ * @param pendingPeers the net number of hot peers moving in or out
+ * @param average the average load of the stores with the same engine
+ * @param deviation the standard deviation of those loads, relative to the average
  */
 record HotStore(
         Store store,
@@ -29,14 +29,14 @@ record HotStore(
         Loads average,
         Loads deviation) {
 
-    /** A peer with its loads, which are worth computing once only. */
+    /** A hot peer with its loads, cached to avoid recomputing them. */
     record Candidate(HotPeer peer, Loads loads) {}
 
     long id() {
         return store.id();
     }
 
-    /** What is on its way, in or out. */
+    /** Returns the absolute pending load change in the dimension. */
     double pending(Dimension dimension) {
         return most.of(dimension) - least.of(dimension);
     }

@@ -10,14 +10,14 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.scheduler.HotPlans.Pending;
 
-/** Makes {@link HotStore}s from what is reported and what is planned. */
+/** Builds {@link HotStore}s from the reported loads and the pending moves. */
 final class HotStores {
     /**
-     * What is asked.
+     * The parameters for building the stores.
      *
-     * @param dimensions the two that count
-     * @param movable which peers may move now
-     * @param most so many of them are looked at
+     * @param dimensions the two dimensions to balance
+     * @param movable tests whether a peer may be moved now
+     * @param most the maximum number of peers to consider per store
      */
     record Question(
             HotKind kind, List<Dimension> dimensions, Predicate<HotPeer> movable, int most) {}
@@ -25,11 +25,11 @@ final class HotStores {
     private HotStores() {}
 
     /**
-     * @param changes that are on their way, by the ids of the stores
+     * @param changes the pending load changes, keyed by store id
      */
     static List<HotStore> of(Question question, List<StoreLoad> loads, Map<Long, Pending> changes) {
         List<HotStore> stores = new ArrayList<>();
-        // TiFlash and TiKV carry other loads, so each is compared with its own kind.
+        // TiFlash and TiKV loads differ, so compare each store only with stores of the same engine.
         for (boolean tiflash : new boolean[] {false, true}) {
             List<StoreLoad> alike =
                     loads.stream().filter(l -> l.store().info().tiflash() == tiflash).toList();
@@ -48,7 +48,7 @@ final class HotStores {
         return sum.times(1.0 / Math.max(1, loads.size()));
     }
 
-    /** The standard deviation, as a part of the average. */
+    /** Returns the standard deviation relative to the average. */
     private static Loads deviation(List<StoreLoad> loads, Loads average) {
         Loads squares = Loads.NONE;
         for (StoreLoad load : loads) {

@@ -1,32 +1,32 @@
 package org.pdtoolkit.schedule.scheduler;
 
 /**
- * How good it is for two stores when some load goes from the one that has more to the other.
+ * Scores a move of load from a more loaded store to a less loaded store, in one dimension.
  *
- * <p>Two stores are even when the lower load is nearly as high as the higher one, and nearly even a
- * little below that. The best is to make them even; on the way there more is better than less, and
- * the two must not just change places.
+ * <p>Two stores are balanced when the lower load is close to the higher load, and nearly balanced
+ * in a band below that. A move that balances them scores best. Short of that, moving more load is
+ * better, but the move must not simply reverse the imbalance.
  *
- * <p>The zones and their numbers are those of PD's {@code hot_region_rank_v2.go}.
+ * <p>The score ranges and constants come from PD's {@code hot_region_rank_v2.go}.
  */
 final class HotZones {
-    /** The stores are even afterwards. */
+    /** The move balances the stores. */
     static final int EVEN = 3;
 
-    /** The gap is smaller. */
+    /** The move narrows the gap. */
     static final int CLOSER = 2;
 
-    /** The gap is smaller, but the stores have changed places. */
+    /** The move narrows the gap but overshoots: the target ends up with the higher load. */
     static final int TOO_MUCH = 1;
 
     static final int NO_DIFFERENCE = 0;
 
-    /** It gets worse if more than a little is moved. */
+    /** The move overshoots slightly beyond the useful range. */
     static final int WORSE = -1;
 
     static final int MUCH_WORSE = -2;
 
-    /** Even stores may drift apart by so much before anything is done about it. */
+    /** How far balanced stores may drift apart before they are balanced again. */
     private static final double EVEN_SLACK = 0.02;
 
     private static final double NEARLY_SLACK = 0.03;
@@ -34,10 +34,13 @@ final class HotZones {
     private final double even;
     private final double nearly;
 
-    /** How far beyond the best amount a move may go, as a part of what would turn the tables. */
+    /**
+     * How far a move may overshoot, as a fraction of the extra load that would reverse the
+     * imbalance.
+     */
     private final double beyond;
 
-    /** Less than this part of the lower load is no difference. */
+    /** A move below this fraction of the lower load is negligible. */
     private final double noticeable;
 
     private HotZones(double even, double beyond, double noticeable) {
@@ -48,26 +51,33 @@ final class HotZones {
     }
 
     /**
-     * @param even from which part of the higher load on the lower one is even with it
+     * Returns the scorer for the first-priority dimension.
+     *
+     * @param even the ratio of lower to higher load at which two stores count as balanced
      */
     static HotZones first(double even) {
         return new HotZones(even, 0.2, 0.02);
     }
 
-    /** For the other dimension, which does not have to be as even. */
+    /** Returns the scorer for the second-priority dimension, which has looser thresholds. */
     HotZones second() {
         return new HotZones(nearly, 0.3, 0.03);
     }
 
-    /** Whether only a move that makes the two even is worth it. */
+    /**
+     * Returns whether the stores are nearly balanced, so that only a move that fully balances them
+     * is useful.
+     */
     boolean nearlyEven(double high, double low) {
         return low < high * (even - EVEN_SLACK) && low >= high * (nearly - NEARLY_SLACK);
     }
 
     /**
-     * @param moved below 0: it goes to the store that has more
-     * @param tenth what the tenth hottest peer carries: that is never too little
-     * @param least what counts as nothing
+     * Returns the score of a move.
+     *
+     * @param moved the load to move; negative if it moves to the more loaded store
+     * @param tenth the load of the tenth hottest peer; a move of this size is never negligible
+     * @param least the minimum hot rate, below which load is ignored
      */
     int score(double high, double low, double moved, double tenth, double least) {
         double evenFrom = lower(high, low, even);
@@ -101,12 +111,15 @@ final class HotZones {
         return moved <= sameUntil ? WORSE : MUCH_WORSE;
     }
 
-    /** The least to be moved until the lower load is {@code ratio} of the higher one. */
+    /**
+     * Returns the minimum load to move so that the lower load reaches {@code ratio} of the higher
+     * load.
+     */
     private static double lower(double high, double low, double ratio) {
         return (high * ratio - low) / (1 + ratio);
     }
 
-    /** The most that can be moved so that the loads, now changed over, are still that even. */
+    /** Returns the maximum load to move so that the reversed loads still satisfy {@code ratio}. */
     private static double upper(double high, double low, double ratio) {
         return (high - low * ratio) / (1 + ratio);
     }

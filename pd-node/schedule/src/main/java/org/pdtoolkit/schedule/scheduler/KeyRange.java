@@ -11,14 +11,14 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * One range of keys, and how much of it every store holds. Disks do not matter here: that a store
- * runs out of space is a matter of the whole cluster.
+ * Scores stores by their share of one key range. Disk space is ignored, because cluster-wide
+ * balancing handles stores that run out of space.
  */
 final class KeyRange implements Field {
     private static final double TOLERANCE = 2;
     private static final double WEIGHT_MIN = 1e-6;
 
-    /** What one store holds of the range. */
+    /** The leaders and peers of the range on one store. */
     private static final class Share {
         private int leaders;
         private long leaderMib;

@@ -24,10 +24,10 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Takes all leaders off some stores, as fast as the limits let it.
+ * Transfers all leaders away from the given stores, as fast as the limits allow.
  *
- * <p>They go where few leaders are. The region's leader may choose among several followers, but
- * only among those from which balance-leader would not take the new leader away again.
+ * <p>Leaders go to the stores with the fewest leaders. An operator may offer several target
+ * followers, but only on stores from which balance-leader would not move the leader again.
  */
 final class LeaderEviction {
     private final Cluster cluster;
@@ -36,13 +36,13 @@ final class LeaderEviction {
     private final Priority priority;
     private final RegionPicker regions;
 
-    /** For stores that cannot wait. */
+    /** Creates an eviction whose operators have urgent priority. */
     LeaderEviction(Cluster cluster, Operators operators, String name) {
         this(cluster, operators, name, Priority.URGENT);
     }
 
     /**
-     * @param name of the scheduler, and what its operators are called
+     * @param name the scheduler name, also used as the operator description
      */
     LeaderEviction(Cluster cluster, Operators operators, String name, Priority priority) {
         this.cluster = cluster;
@@ -53,12 +53,12 @@ final class LeaderEviction {
     }
 
     /**
-     * @param stores to be emptied, each of the leaders in some key ranges
-     * @param batch how many leaders one store gives away at most
+     * @param stores the key ranges to evict leaders from, keyed by store id
+     * @param batch the maximum number of leaders to evict per store
      */
     List<Operator> round(Map<Long, List<KeySpan>> stores, int batch, Trail trail) {
         Round round = new Round(new Telling(trail, name));
-        // Only some of the operators get a place in the queue, so no store may always be the first.
+        // The queue may admit only some of the operators, so shuffle the stores for fairness.
         List<Long> order = RegionPicker.shuffled(stores.keySet(), cluster.chance());
         for (int i = 0; i < batch && round.found.size() <= batch; i++) {
             int before = round.found.size();
@@ -71,22 +71,23 @@ final class LeaderEviction {
     }
 
     private final class Round {
-        private final Telling telling;
+        private final Telling skips;
         private final Balance balance;
         private final Set<Long> used = new HashSet<>();
         private final List<Operator> found = new ArrayList<>();
 
-        /** Followers of the region looked at last that may take over, the best one first. */
+        /** The eligible target stores of the most recently checked region, best first. */
         private List<Store> targets = List.of();
 
-        Round(Telling telling) {
-            this.telling = telling;
-            WholeCluster field = new WholeCluster(cluster, Ranges.ALL);
-            balance = Balance.ofLeaders(field, cluster, operators);
+        Round(Telling skips) {
+            this.skips = skips;
+            WholeCluster scope = new WholeCluster(cluster, Ranges.ALL);
+            balance = Balance.ofLeaders(scope, cluster, operators);
         }
 
         /**
-         * A region with a down or pending peer comes last, but it comes: the store must be free.
+         * Evicts one leader from the store. Prefers healthy regions, but falls back to regions with
+         * down or pending peers, because every leader must leave.
          */
         void evict(long storeId, List<KeySpan> spans) {
             Region region = pick(storeId, spans, regions::healthy);
@@ -108,14 +109,17 @@ final class LeaderEviction {
                     storeId,
                     Part.LEADER,
                     spans,
-                    telling,
+                    skips,
                     region -> used.contains(region.id()) ? Reason.REGION_HAS_OPERATOR : null,
                     regions.free(priority),
                     health,
                     this::targeted);
         }
 
-        /** Finds {@link #targets}, the one with the fewest leaders first. */
+        /**
+         * Sets {@link #targets} for the region, sorted by ascending leader score. Returns a reason
+         * if there is no target.
+         */
         private Reason targeted(Region region) {
             targets = new ArrayList<>();
             for (Peer peer : region.peers()) {
@@ -126,7 +130,7 @@ final class LeaderEviction {
                 if (reason == null) {
                     targets.add(cluster.stores().get(peer.storeId()));
                 } else {
-                    telling.target(region.id(), peer.storeId(), reason);
+                    skips.target(region.id(), peer.storeId(), reason);
                 }
             }
             targets.sort(Comparator.comparingDouble(balance::score));
@@ -161,7 +165,7 @@ final class LeaderEviction {
                 balance.add(operator.influence(region));
                 return true;
             } catch (OperatorRefused e) {
-                telling.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
+                skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
                 return false;
             }
         }

@@ -5,7 +5,7 @@ import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
 
-/** How many operators of a kind may run. */
+/** Checks the number of running operators against the schedule limits. */
 final class Limits {
     private Limits() {}
 

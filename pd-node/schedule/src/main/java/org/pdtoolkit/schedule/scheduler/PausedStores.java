@@ -12,11 +12,11 @@ import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * The stores that evict-leader or grant-leader works on. While one is listed here, leaders may not
- * move to it, or not away from it. Several schedulers may hold the same store.
+ * The stores configured for evict-leader or grant-leader. Leader transfers into (evict-leader) or
+ * out of (grant-leader) these stores are paused. Several schedulers may pause the same store.
  */
 final class PausedStores {
-    /** In the configuration. */
+    /** The configuration key of the store list. */
     static final String NAME = "store-id-ranges";
 
     static final String APPLIED = "The scheduler has been applied to the store.";
@@ -38,7 +38,8 @@ final class PausedStores {
     }
 
     /**
-     * The list as a client wants it, who names one store and may name its ranges.
+     * Returns the store list after applying a request, which names one store and optionally its key
+     * ranges.
      *
      * @throws SchedulerRefused if the store is unknown
      */
@@ -102,7 +103,7 @@ final class PausedStores {
         change(storeId, resume);
     }
 
-    /** A store that was deleted in the meantime has nothing to change. */
+    /** Pauses or resumes the store, unless it has been deleted in the meantime. */
     private void change(long storeId, Consumer<Store> how) {
         Store store = cluster.stores().get(storeId);
         if (started && store != null) {

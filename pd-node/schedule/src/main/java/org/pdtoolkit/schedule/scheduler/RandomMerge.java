@@ -19,7 +19,7 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Merges neighbours by chance, however large or young they are, to test what depends on it. */
+/** Merges random adjacent regions regardless of their size and age. Intended for testing. */
 final class RandomMerge extends RangedScheduler {
     private final Cluster cluster;
     private final Operators operators;
@@ -39,8 +39,8 @@ final class RandomMerge extends RangedScheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
-        Store source = regions.store(each -> gives(each, telling));
+        Telling skips = new Telling(trail, name());
+        Store source = regions.store(each -> gives(each, skips));
         if (source == null) {
             return List.of();
         }
@@ -50,7 +50,7 @@ final class RandomMerge extends RangedScheduler {
                         store,
                         Part.LEADER,
                         spans(),
-                        telling,
+                        skips,
                         regions.free(Priority.LOW),
                         this::mergeable);
         Region target = region == null ? null : neighbour(region);
@@ -59,7 +59,7 @@ final class RandomMerge extends RangedScheduler {
         }
         Reason reason = against(region, target);
         if (reason != null) {
-            telling.region(target.id(), store, reason);
+            skips.region(target.id(), store, reason);
             return List.of();
         }
         try {
@@ -67,20 +67,20 @@ final class RandomMerge extends RangedScheduler {
             pair.forEach(operator -> operator.priority(Priority.LOW));
             return pair;
         } catch (OperatorRefused e) {
-            telling.region(region.id(), store, Reason.CREATE_OPERATOR_FAILED);
+            skips.region(region.id(), store, Reason.CREATE_OPERATOR_FAILED);
             return List.of();
         }
     }
 
-    private boolean gives(Store store, Telling telling) {
+    private boolean gives(Store store, Telling skips) {
         Reason reason = StoreFilter.check(cluster, store, Role.REGION_SOURCE, Priority.LOW);
         if (reason != null) {
-            telling.source(store.id(), reason);
+            skips.source(store.id(), reason);
         }
         return reason == null;
     }
 
-    /** The one before or the one behind; null when the region is alone. */
+    /** Returns the previous or the next region, or null if there is no neighbour. */
     private Region neighbour(Region region) {
         Region next = cluster.regions().next(region);
         if (cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {

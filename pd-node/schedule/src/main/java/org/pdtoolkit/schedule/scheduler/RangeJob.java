@@ -12,11 +12,12 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.rule.GoTime;
 
 /**
- * The wish that the peers of some ranges lie evenly on the stores.
+ * A job that balances the peers of some key ranges across stores.
  *
- * @param timeoutMillis after which it ends, whatever was reached
- * @param alias what people call it; unique among the jobs that have not ended
- * @param created in unix milliseconds, as are the next two; 0 for what has not happened yet
+ * @param timeoutMillis how long the job may run, even if the ranges are still unbalanced
+ * @param alias the user's name for the job, unique among the jobs that have not ended
+ * @param created the creation time in Unix milliseconds; {@code started} and {@code finished} use
+ *     the same unit and are 0 until set
  */
 record RangeJob(
         long id,
@@ -41,7 +42,7 @@ record RangeJob(
         CANCELLED
     }
 
-    /** Which peers are evened out. */
+    /** Selects the peers to balance. */
     enum Rule {
         LEADER_SCATTER(Part.LEADER),
         PEER_SCATTER(Part.FOLLOWER),
@@ -59,9 +60,11 @@ record RangeJob(
     }
 
     /**
-     * @param input as a client sent it
-     * @param spans for which keys
-     * @throws SchedulerRefused with PD's text
+     * Creates a pending job from a request.
+     *
+     * @param input the request body
+     * @param spans the key ranges to balance
+     * @throws SchedulerRefused with PD's error message if the request is invalid
      */
     static RangeJob of(long id, Map<String, Object> input, List<KeySpan> spans, long now) {
         String engine = text(input, "engine");
@@ -120,7 +123,7 @@ record RangeJob(
         return status == Status.FINISHED || status == Status.CANCELLED;
     }
 
-    /** The same job in another state, which it enters now. */
+    /** Returns a copy of this job that enters the given status at {@code now}. */
     RangeJob become(Status next, long now) {
         long start = started == 0 ? now : started;
         long end = next == Status.RUNNING ? 0 : now;
@@ -147,7 +150,7 @@ record RangeJob(
         return plain;
     }
 
-    /** The other way round. */
+    /** Parses a job from the form that {@link #plain} returns. */
     static RangeJob of(Map<?, ?> plain) {
         try {
             return new RangeJob(
@@ -165,7 +168,7 @@ record RangeJob(
                 | NullPointerException
                 | IllegalArgumentException
                 | DateTimeException e) {
-            throw SchedulerRefused.invalid("this is no job of balance-range: " + plain);
+            throw SchedulerRefused.invalid("invalid balance-range job: " + plain);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.region.KeySpan;
 
-/** A scheduler whose only setting is which ranges of keys it may touch. */
+/** A scheduler whose only setting is the key ranges that it schedules. */
 abstract class RangedScheduler implements Scheduler {
     private List<KeySpan> spans;
 

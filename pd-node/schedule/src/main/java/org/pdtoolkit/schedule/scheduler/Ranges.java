@@ -9,11 +9,14 @@ import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 
-/** Key ranges of schedulers, as plain values and as arguments. */
+/** Converts schedulers' key ranges to and from configuration values and arguments. */
 final class Ranges {
     static final List<KeySpan> ALL = List.of(KeySpan.ALL);
 
-    /** Schedulers go through all of their ranges for each region that they pick. */
+    /**
+     * The maximum number of ranges, limited because a scheduler scans all its ranges for each
+     * region that it picks.
+     */
     static final int RANGES_MAX = 1_024;
 
     private static final String START = "start-key";
@@ -21,7 +24,7 @@ final class Ranges {
 
     private Ranges() {}
 
-    /** In PD's order of names. */
+    /** Converts ranges to configuration values, with the fields in PD's order. */
     static List<Map<String, String>> plain(List<KeySpan> spans) {
         List<Map<String, String>> plain = new ArrayList<>();
         for (KeySpan span : spans) {
@@ -33,18 +36,20 @@ final class Ranges {
         return plain;
     }
 
-    /** The other way round; nothing given means everything. */
+    /** Parses the result of {@link #plain}. Null means the whole key space. */
     static List<KeySpan> of(Object plain) {
         if (plain == null) {
             return ALL;
         }
         if (!(plain instanceof List<?> list)) {
-            throw SchedulerRefused.invalid("ranges are a list, not " + plain);
+            throw SchedulerRefused.invalid("invalid ranges: expected a list, got " + plain);
         }
         List<KeySpan> spans = new ArrayList<>();
         for (Object range : list) {
             if (!(range instanceof Map<?, ?> keys)) {
-                throw SchedulerRefused.invalid("a range is a start-key and an end-key: " + range);
+                throw SchedulerRefused.invalid(
+                        "invalid range: expected an object with start-key and end-key, got "
+                                + range);
             }
             spans.add(new KeySpan(ofHex(keys.get(START)), ofHex(keys.get(END))));
         }
@@ -55,13 +60,13 @@ final class Ranges {
         try {
             return text == null ? Bytes.EMPTY : Bytes.wrap(HexFormat.of().parseHex((String) text));
         } catch (ClassCastException | IllegalArgumentException e) {
-            throw SchedulerRefused.invalid("a key is written in hex, not as " + text);
+            throw SchedulerRefused.invalid("invalid key: expected a hex string, got " + text);
         }
     }
 
     /**
-     * Start, end, start, end and so on, each escaped as in a URL; nothing given means everything. A
-     * start without an end is left out, as PD does.
+     * Parses alternating start and end keys, which are URL-escaped. An empty list means the whole
+     * key space. A start key without an end key is ignored, as in PD.
      */
     static List<KeySpan> ofArguments(List<String> arguments) {
         List<KeySpan> spans = new ArrayList<>();
@@ -102,7 +107,8 @@ final class Ranges {
             int high = i + 2 < escaped.length ? Character.digit(escaped[i + 1], 16) : -1;
             int low = i + 2 < escaped.length ? Character.digit(escaped[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
-                throw SchedulerRefused.invalid("% must be followed by two hex digits: " + text);
+                throw SchedulerRefused.invalid(
+                        "invalid URL escape in key: % must be followed by two hex digits: " + text);
             }
             key[size++] = (byte) (high << 4 | low);
             i += 2;

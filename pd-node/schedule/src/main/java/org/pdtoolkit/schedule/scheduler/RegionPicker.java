@@ -22,11 +22,11 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Picks regions and stores by chance, and tells why others are left alone. */
+/** Picks random regions and stores, and records why candidates are skipped. */
 final class RegionPicker {
     private static final int TRIES = 10;
 
-    /** Says what is wrong with a region; null when nothing is. */
+    /** Returns the reason to skip a region, or null if the region passes. */
     @FunctionalInterface
     interface Test extends Function<Region, Reason> {}
 
@@ -39,11 +39,11 @@ final class RegionPicker {
     }
 
     /**
-     * The first of some random regions that passes all tests; null when none does.
+     * Samples random regions and returns the first that passes all filters, or null if none does.
      *
-     * @param storeId where the region has a peer that is {@code part}
+     * @param storeId the store on which the region must have a peer in role {@code part}
      */
-    Region pick(long storeId, Part part, List<KeySpan> spans, Telling telling, Test... tests) {
+    Region pick(long storeId, Part part, List<KeySpan> spans, Telling skips, Test... tests) {
         for (int tries = 0; tries < TRIES; tries++) {
             Region region = cluster.regions().on(storeId).random(part, spans, cluster.chance());
             if (region == null) {
@@ -53,34 +53,34 @@ final class RegionPicker {
             if (reason == null) {
                 return region;
             }
-            telling.region(region.id(), storeId, reason);
+            skips.region(region.id(), storeId, reason);
         }
         return null;
     }
 
-    /** Whether a hot region can be moved now, as far as that is up to the region. */
-    boolean movable(Region region, Priority priority, Telling telling) {
+    /** Returns whether the state of a hot region allows it to be moved now. */
+    boolean movable(Region region, Priority priority, Telling skips) {
         Reason reason = firstReason(region, this::led, this::healthy, free(priority));
         if (reason != null) {
-            telling.region(region.id(), 0, reason);
+            skips.region(region.id(), 0, reason);
         }
         return reason == null;
     }
 
-    /** A random store of those that pass; null when none does. */
+    /** Returns a random store that passes the test, or null if none does. */
     Store store(Predicate<Store> test) {
         List<Store> passing = cluster.stores().all().stream().filter(test).toList();
         return passing.isEmpty() ? null : passing.get(cluster.chance().nextInt(passing.size()));
     }
 
-    /** Whether a store may get a peer of the region in place of the one on {@code source}. */
+    /** Returns whether the region's peer on {@code source} may move to {@code target}. */
     boolean takes(
             Region region,
             RegionFit fit,
             Store source,
             Store target,
             Priority priority,
-            Telling telling) {
+            Telling skips) {
         Reason reason = StoreFilter.check(cluster, target, Role.REGION_TARGET, priority);
         reason = reason == null ? StoreFilter.specialTarget(target) : reason;
         if (reason == null && region.peerOn(target.id()) != null) {
@@ -89,12 +89,12 @@ final class RegionPicker {
             reason = Reason.STORE_NOT_MATCH_RULE;
         }
         if (reason != null) {
-            telling.target(region.id(), target.id(), reason);
+            skips.target(region.id(), target.id(), reason);
         }
         return reason == null;
     }
 
-    /** The same in another order. */
+    /** Returns a shuffled copy of the collection. */
     static <T> List<T> shuffled(Collection<T> all, RandomGenerator chance) {
         List<T> shuffled = new ArrayList<>(all);
         for (int left = shuffled.size(); left > 1; left--) {
@@ -113,7 +113,7 @@ final class RegionPicker {
         return null;
     }
 
-    /** Neither down nor pending peers. */
+    /** Rejects regions with down or pending peers. */
     Reason healthy(Region region) {
         return region.healthy() ? null : Reason.REGION_UNHEALTHY;
     }
@@ -143,7 +143,9 @@ final class RegionPicker {
                 : Reason.REGION_NOT_REPLICATED;
     }
 
-    /** No operator runs for the region that one of {@code priority} could not replace. */
+    /**
+     * Returns a filter that rejects regions with a running operator of {@code priority} or higher.
+     */
     Test free(Priority priority) {
         return region -> {
             Operator running = operators.get(region.id());

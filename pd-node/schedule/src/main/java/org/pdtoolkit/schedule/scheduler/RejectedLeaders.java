@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Takes leaders off stores whose labels say that they want none: PD's label scheduler. */
+/** PD's label scheduler: evicts leaders from stores with the reject-leader label property. */
 final class RejectedLeaders extends RangedScheduler {
     private static final String DESCRIPTION = "label-reject-leader";
 

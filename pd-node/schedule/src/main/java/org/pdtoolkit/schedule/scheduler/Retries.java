@@ -1,8 +1,8 @@
 package org.pdtoolkit.schedule.scheduler;
 
-/** When to try something again: after 100 ms, then after twice the time, up to a minute. */
+/** Exponential backoff for retries: the delay starts at 100 ms and doubles up to one minute. */
 final class Retries {
-    /** PD's limit for scatter. It applies to splits too, whatever a request asks for. */
+    /** PD's retry limit for scatter. It also caps the retries of split requests. */
     static final int RETRIES_MAX = 30;
 
     private static final long FIRST_MILLIS = 100;
@@ -13,7 +13,7 @@ final class Retries {
     private long nextAt = Long.MIN_VALUE;
 
     /**
-     * @param most number of retries; cut to the range from 0 to {@link #RETRIES_MAX}
+     * @param most the number of retries, clamped to between 0 and {@link #RETRIES_MAX}
      */
     Retries(int most) {
         this.most = Math.min(Math.max(0, most), RETRIES_MAX);

@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** How many regions of a store are tried in a round: fewer after every round in vain. */
+/**
+ * Limits how many regions of a store are tried per round. The quota halves after each failed round
+ * and resets on success.
+ */
 final class RetryQuota {
     private static final int MOST = 10;
 

@@ -28,18 +28,18 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Spreads regions over the stores at once, before they are filled: those of a group evenly among
- * each other, whatever else the stores hold.
+ * Scatters regions across stores immediately, before they receive data. The regions of a group are
+ * spread evenly, regardless of the stores' other regions.
  *
  * <p>Thread: the owner of the cluster.
  */
 public final class Scatter {
     static final String DESCRIPTION = "scatter-region";
 
-    /** In {@link Operator#info()}: for which group the region was scattered. */
+    /** The key in {@link Operator#info()} that holds the scatter group name. */
     static final String GROUP = "group";
 
-    /** After so long without a new region a group is forgotten. */
+    /** A group expires after this time without a new region. */
     private static final long GROUP_MILLIS = 180_000;
 
     private static final int GROUPS_MAX = 16_384;
@@ -49,13 +49,14 @@ public final class Scatter {
     private final Operators operators;
     private final LongConsumer toCheck;
 
-    /** The least recently used first. */
+    /** The groups by name, least recently used first. */
     private final Map<String, ScatterGroup> groups = new LinkedHashMap<>(16, 0.75f, true);
 
-    private ScatterWatch watch = ScatterWatch.NONE;
+    private ScatterWatch listener = ScatterWatch.NONE;
 
     /**
-     * @param toCheck is told the id of each region that first needs its replicas
+     * @param toCheck receives the id of each region that is not fully replicated and needs repair
+     *     first
      */
     public Scatter(Cluster cluster, Operators operators, LongConsumer toCheck) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -63,22 +64,23 @@ public final class Scatter {
         this.toCheck = Objects.requireNonNull(toCheck, "toCheck");
     }
 
-    public void watch(ScatterWatch heard) {
-        watch = heard;
+    public void watch(ScatterWatch listener) {
+        this.listener = listener;
     }
 
-    /** Somebody wanted a region scattered that is not there. */
+    /** Records a scatter request for an unknown region. */
     void unknown() {
-        watch.ended(End.UNKNOWN);
+        listener.ended(End.UNKNOWN);
     }
 
     /**
-     * Finds places for the peers and the leader of a region.
+     * Chooses stores for the peers and the leader of a region.
      *
-     * @param group regions that are spread among each other; may be empty
-     * @param freeRemovals whether removed peers cost no store limit; new ones never do
-     * @return null when the region is fine where it is, or on its way already
-     * @throws OperatorRefused if the region cannot be moved now; later it may
+     * @param group the name of the group whose regions are spread evenly; may be empty
+     * @param freeRemovals whether removing peers is exempt from the store limit; adding peers
+     *     always is
+     * @return the operator, or null if the region needs no move or is already being scattered
+     * @throws OperatorRefused if the region cannot be moved now; a retry may succeed
      */
     public Operator scatter(Region region, String group, boolean freeRemovals) {
         if (group.length() > GROUP_NAME_MAX) {
@@ -93,7 +95,7 @@ public final class Scatter {
             return null;
         }
         if (cluster.hot().hot(region.id())) {
-            watch.ended(End.HOT);
+            listener.ended(End.HOT);
             throw refused(region, "is hot");
         }
         ScatterGroup counts = groups.computeIfAbsent(group, name -> new ScatterGroup());
@@ -106,8 +108,8 @@ public final class Scatter {
     }
 
     /**
-     * Starts the operator that {@link #scatter} has just returned. If it is refused, usually by a
-     * store's remove-peer limit, its region no longer counts for the group.
+     * Starts the operator that {@link #scatter} has just returned. If the operator is rejected,
+     * usually by a store's remove-peer limit, removes its region from the group's counts.
      */
     public boolean start(Operator operator) {
         if (operators.add(operator)) {
@@ -118,10 +120,10 @@ public final class Scatter {
     }
 
     /**
-     * As {@link #scatter}, but the region only moves where that makes the difference between the
-     * stores smaller.
+     * Like {@link #scatter}, but moves the region only if that reduces the imbalance between
+     * stores.
      *
-     * @param counts what the stores hold of the group at present
+     * @param counts the group's current peer and leader counts per store
      */
     Operator even(Region region, String group, ScatterGroup counts, String description) {
         if (placed(region, group, description)) {
@@ -145,7 +147,7 @@ public final class Scatter {
     private boolean placed(Region region, String group, String description) {
         if (!Replicas.fullyReplicated(cluster, region)) {
             toCheck.accept(region.id());
-            watch.ended(End.NOT_REPLICATED);
+            listener.ended(End.NOT_REPLICATED);
             throw refused(region, "is not fully replicated");
         }
         Operator running = operators.get(region.id());
@@ -154,23 +156,23 @@ public final class Scatter {
                     running.description().equals(description)
                             && group.equals(running.info().get(GROUP));
             if (same && running.epoch().equals(region.epoch())) {
-                watch.ended(End.RUNS);
+                listener.ended(End.RUNS);
                 return true;
             }
-            watch.ended(End.BUSY);
+            listener.ended(End.BUSY);
             throw new OperatorRefused(
                     "the operator of region "
                             + Long.toUnsignedString(region.id())
                             + (same ? " already exist with different epoch" : " already exist"));
         }
         if (region.leader() == null) {
-            watch.ended(End.LEADERLESS);
+            listener.ended(End.LEADERLESS);
             throw refused(region, "has no leader");
         }
-        // It stays with its group, and asking again would not change that.
+        // A region in an affinity group stays in place, so a retry would not help.
         boolean bound = cluster.affinity().binds(region);
         if (bound) {
-            watch.ended(End.BOUND);
+            listener.ended(End.BOUND);
         }
         return bound;
     }
@@ -179,7 +181,7 @@ public final class Scatter {
         return new OperatorRefused("region " + Long.toUnsignedString(region.id()) + " " + why);
     }
 
-    /** Where one region is to be. */
+    /** The target placement of one region. */
     private final class Plan {
         private final Region region;
         private final ScatterGroup counts;
@@ -232,7 +234,8 @@ public final class Scatter {
         }
 
         /**
-         * Where the peer goes. A store that another peer has may be chosen: that one stays then.
+         * Returns the target store of the peer. If the best store already holds another peer of the
+         * region, that peer stays there and the search continues.
          */
         private long place(Peer peer, Store from) {
             while (true) {
@@ -273,7 +276,10 @@ public final class Scatter {
             return StoreFilter.check(cluster, store, Role.SCATTER_TARGET, Priority.HIGH) == null;
         }
 
-        /** Of equal stores the one that leads already, and then the one with the fewest leaders. */
+        /**
+         * Returns the eligible store with the fewest leaders of the group. Ties go to the current
+         * leader's store.
+         */
         private long chooseLeader() {
             long now = region.leader().storeId();
             Comparator<Long> fewest = Comparator.comparingInt(counts::leaders);
@@ -287,8 +293,8 @@ public final class Scatter {
         }
 
         private OperatorRefused leaderless() {
-            watch.ended(End.LEADERLESS);
-            return refused(region, "has no store that may lead it");
+            listener.ended(End.LEADERLESS);
+            return refused(region, "has no store that can hold its leader");
         }
 
         private boolean takesLeaders(long storeId) {
@@ -304,7 +310,7 @@ public final class Scatter {
 
         Operator operator(String description, boolean freeRemovals, Kind kind) {
             if (unchanged()) {
-                watch.ended(End.STAYS);
+                listener.ended(End.STAYS);
                 return null;
             }
             Operator made = null;
@@ -314,11 +320,11 @@ public final class Scatter {
                                 cluster, region, description, peers, leader, freeRemovals, kind);
                 return made;
             } finally {
-                watch.ended(made == null ? End.FAILS : End.MOVES);
+                listener.ended(made == null ? End.FAILS : End.MOVES);
             }
         }
 
-        /** Counts the region for its group, on the stores where it will be. */
+        /** Adds the region's target placement to the group's counts. */
         void count() {
             counts.place(peers.keySet(), leader);
             peers.keySet().forEach(storeId -> tell(storeId, false));
@@ -328,7 +334,7 @@ public final class Scatter {
         private void tell(long storeId, boolean leads) {
             Store store = cluster.stores().get(storeId);
             if (store != null && !store.removed()) {
-                watch.placed(store, leads);
+                listener.placed(store, leads);
             }
         }
     }

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** How often regions of a group were given a peer, and a leader, on each store. */
+/** Counts the peers and leaders of a scatter group that were placed on each store. */
 final class ScatterGroup {
     private final Map<Long, Integer> peers = new HashMap<>();
     private final Map<Long, Integer> leaders = new HashMap<>();
@@ -28,7 +28,7 @@ final class ScatterGroup {
         leaders.merge(storeId, more, Integer::sum);
     }
 
-    /** Counts one region. */
+    /** Adds one region's peers and leader to the counts. */
     void place(Set<Long> stores, long leader) {
         lastStores = stores;
         lastLeader = leader;
@@ -45,7 +45,7 @@ final class ScatterGroup {
         addLeaders(lastLeader, more);
     }
 
-    /** Monotonic milliseconds. */
+    /** Returns the time of last use, in monotonic milliseconds. */
     long usedAt() {
         return usedAt;
     }

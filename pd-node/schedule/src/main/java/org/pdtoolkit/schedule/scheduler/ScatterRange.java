@@ -14,16 +14,16 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
-/** Evens out the leaders and then the data of one range of keys, as if there was nothing else. */
+/** Balances the leaders and then the peers of one key range, ignoring all other regions. */
 final class ScatterRange implements Scheduler {
     static final String RANGE_NAME = "range-name";
     static final String START = "start-key";
     static final String END = "end-key";
 
-    /** Added to the names of the keys where their texts would lose something. */
+    /** Suffix of the configuration entry that holds a key in hex if the key is not valid UTF-8. */
     private static final String HEX = "-hex";
 
-    /** Counting the range takes time, so a large one is looked at less often. */
+    /** Scanning the range takes time, so the interval grows by 1 ms per this many regions. */
     private static final int REGIONS_A_MILLI = 100;
 
     private final Cluster cluster;
@@ -33,7 +33,7 @@ final class ScatterRange implements Scheduler {
     private final String rangeName;
     private KeySpan span;
 
-    /** As it was at {@link #countedAt}. */
+    /** The statistics of the range, computed at {@link #countedAt}. */
     private KeyRange range;
 
     private long countedAt;
@@ -50,7 +50,7 @@ final class ScatterRange implements Scheduler {
         become(config);
     }
 
-    /** The name stays. */
+    /** Updates the key range. The range name cannot change. */
     @Override
     public void become(Map<String, Object> config) {
         span = new KeySpan(key(config, START), key(config, END));
@@ -64,7 +64,7 @@ final class ScatterRange implements Scheduler {
         return Bytes.utf8(String.valueOf(config.getOrDefault(name, "")));
     }
 
-    /** A configuration from keys that need not be texts. */
+    /** Returns the configuration for a range whose keys may be arbitrary bytes. */
     static Map<String, Object> config(String rangeName, Bytes start, Bytes end) {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put(RANGE_NAME, rangeName);

@@ -14,16 +14,19 @@ import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A client's wish to scatter some regions. Those that cannot be moved are tried again, with longer
- * and longer breaks.
+ * A client request to scatter regions. Regions that cannot be moved are retried with exponential
+ * backoff.
  *
  * <p>Thread: the owner of the cluster.
  */
 public final class ScatterRequest {
-    /** Regions in one call of {@link #work}, so that heartbeats get their turn in between. */
+    /**
+     * The maximum number of regions per call of {@link #work}, so that heartbeats are processed
+     * between calls.
+     */
     private static final int REGIONS_A_CALL = 1_024;
 
-    /** Calls in a row that may find no peer ids before that counts as a failure. */
+    /** How many consecutive calls may wait for peer ids before the attempt counts as failed. */
     private static final int WAITS_MAX = 600;
 
     private final Cluster cluster;
@@ -41,7 +44,7 @@ public final class ScatterRequest {
     private int waits;
 
     /**
-     * @param retries how often, after the first time; at most 30
+     * @param retries the number of retries after the first attempt, at most 30
      * @param freeRemovals see {@link Scatter#scatter}
      */
     public ScatterRequest(
@@ -60,7 +63,7 @@ public final class ScatterRequest {
         this.retries = new Retries(retries);
     }
 
-    /** Goes on with the request if it is time; returns whether it is done. */
+    /** Continues the request if an attempt is due, and returns whether the request is finished. */
     public boolean work() {
         if (untried.isEmpty() && retries.due(cluster.now())) {
             untried.addAll(left);
@@ -107,7 +110,7 @@ public final class ScatterRequest {
         return true;
     }
 
-    /** Regions that are on their way, or fine where they are. */
+    /** Returns the number of regions that have a scatter operator or need no move. */
     public int processed() {
         return regions - left.size();
     }
@@ -117,7 +120,7 @@ public final class ScatterRequest {
         return left.isEmpty() ? 100 : 100 - 100L * left.size() / regions;
     }
 
-    /** Why the others are not, by their ids. */
+    /** Returns the failure reason of each unprocessed region, keyed by region id. */
     public Map<Long, String> failures() {
         Map<Long, String> all = new TreeMap<>(Long::compareUnsigned);
         left.forEach(id -> all.put(id, failures.getOrDefault(id, "the request timed out")));

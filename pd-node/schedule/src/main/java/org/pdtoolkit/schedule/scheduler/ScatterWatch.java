@@ -3,39 +3,39 @@ package org.pdtoolkit.schedule.scheduler;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Hears what becomes of regions that are to be scattered, for metrics.
+ * Receives the outcomes of scatter attempts, for metrics.
  *
  * <p>Thread: called by the owner of the cluster; must not block.
  */
 public interface ScatterWatch {
     ScatterWatch NONE = end -> {};
 
-    /** What one attempt came to. */
+    /** The outcome of one scatter attempt. */
     enum End {
-        /** There is an operator for it. */
+        /** An operator was created. */
         MOVES,
-        /** It is fine where it is. */
+        /** The region needs no move. */
         STAYS,
-        /** There is no way to where it should be. */
+        /** The operator could not be created. */
         FAILS,
-        /** An operator of the same group is at it. */
+        /** A scatter operator of the same group is already running. */
         RUNS,
-        /** Another operator is more urgent. */
+        /** Another operator of equal or higher priority is running. */
         BUSY,
         UNKNOWN,
         NOT_REPLICATED,
         LEADERLESS,
         HOT,
-        /** It belongs to an affinity group. */
+        /** The region belongs to an affinity group. */
         BOUND
     }
 
     void ended(End end);
 
     /**
-     * A client's region is to have a peer there.
+     * Called when a client's scatter request assigns a peer to the store.
      *
-     * @param leads the peer is to lead; told apart from the peer itself
+     * @param leads true for the leader assignment, which is reported separately from the peer
      */
     default void placed(Store store, boolean leads) {}
 }

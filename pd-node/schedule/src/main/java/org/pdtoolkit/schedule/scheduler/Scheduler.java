@@ -7,62 +7,67 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 /**
- * Looks at the cluster and says which operators would improve it. {@link Schedulers} decides when.
+ * Inspects the cluster and creates operators that improve it. {@link Schedulers} decides when a
+ * scheduler runs.
  *
- * <p>Configuration consists of plain values: {@code Boolean}, {@code Long}, {@code Double}, {@code
- * String} and lists and maps of them in the order in which they are written. Key ranges are maps
- * with the hex texts {@code start-key} and {@code end-key}.
+ * <p>A configuration consists of plain values: {@code Boolean}, {@code Long}, {@code Double},
+ * {@code String}, and lists and maps of these, in serialization order. A key range is a map with
+ * the hex strings {@code start-key} and {@code end-key}.
  *
  * <p>Thread: the owner of the cluster.
  */
 public interface Scheduler {
-    /** The wait while there is work: what sets the pace is the room for operators. */
+    /** The interval while the scheduler has work. The operator limits then set the pace. */
     long INTERVAL_BUSY_MILLIS = 1;
 
-    /** The shortest wait after a round that found nothing. */
+    /** The minimum interval after a round that created no operator. */
     long INTERVAL_MIN_MILLIS = 10;
 
-    /** The longest one, when there is nothing to do. */
+    /** The maximum interval, reached when the scheduler is idle. */
     long INTERVAL_MAX_MILLIS = 5_000;
 
     SchedulerType type();
 
-    /** Unique among the running schedulers. */
+    /** Returns the name, which is unique among the running schedulers. */
     default String name() {
         return type().text();
     }
 
     /**
-     * One attempt; the next one may find something else, for regions are picked by chance.
+     * Runs one scheduling round. Regions are picked at random, so the next round may have a
+     * different result.
      *
-     * @param trail hears of every store and region that is passed over; {@link Telling} writes what
-     *     a diagnosis can read
-     * @return empty when there is nothing to do
+     * @param trail notified of every skipped store and region; use {@link Telling} to record skips
+     *     in the form that the diagnosis expects
+     * @return the new operators, or an empty list if there is nothing to do
      */
     List<Operator> round(Trail trail);
 
-    /** Whether as many operators of its kind run as the configuration allows. */
+    /** Returns whether the scheduler's operators have reached their schedule limit. */
     boolean limited();
 
-    /** The wait after a round that found nothing. */
+    /** Returns the interval after a round that created no operator, given the previous interval. */
     default long nextInterval(long millis) {
         return Math.min(Math.max(millis, INTERVAL_MIN_MILLIS) * 13 / 10, INTERVAL_MAX_MILLIS);
     }
 
-    /** The wait after a round that found something, and before the first one. */
+    /** Returns the interval before the first round and after a round that created operators. */
     default long firstInterval() {
         return INTERVAL_BUSY_MILLIS;
     }
 
-    /** By the ids of the stores; empty unless the scheduler compares how full they are. */
+    /**
+     * Returns the balance scores keyed by store id, or an empty map if this scheduler does not
+     * score stores.
+     */
     default Map<Long, Standing> standings() {
         return Map.of();
     }
 
     /**
-     * A store that a scheduler keeps free of leaders on its own judgement.
+     * A store whose leaders the scheduler has decided to evict automatically.
      *
-     * @param cause for the log, such as "slow disk"
+     * @param cause the cause to log, such as "slow disk"
      */
     record Eviction(long storeId, String cause) {}
 
@@ -71,52 +76,55 @@ public interface Scheduler {
         return List.of();
     }
 
-    /** All that has to be kept over a change of the leader. */
+    /** Returns the configuration and state that must survive a PD leader change. */
     Map<String, Object> config();
 
     /**
-     * Takes a configuration over that was kept; what is missing gets its standard.
+     * Applies a persisted configuration. Missing settings get their defaults.
      *
-     * @throws SchedulerRefused if a value is bad; nothing has changed then
+     * @throws SchedulerRefused if a value is invalid, in which case nothing changes
      */
     void become(Map<String, Object> config);
 
-    /** What the API lists; null when this scheduler has no configuration page. */
+    /**
+     * Returns the configuration as the API shows it, or null if this scheduler has no configuration
+     * endpoint.
+     */
     default Object shown() {
         return null;
     }
 
     /**
-     * What a client's request makes of the configuration.
+     * The configuration that results from a client's request.
      *
-     * @param answer the text for the client; null when there is none
+     * @param answer the response message, or null if there is none
      */
     record Change(Map<String, Object> config, String answer) {}
 
     /**
-     * The configuration with the changes that a client wants. It is stored first, and holds from
-     * {@link #become} on.
+     * Returns the configuration with a client's changes. The caller persists it and then applies it
+     * with {@link #become}.
      *
-     * @param input what the client sent
-     * @throws SchedulerRefused if a value does not fit
+     * @param input the request body
+     * @throws SchedulerRefused if a value is invalid
      */
     default Change changed(Map<String, Object> input) {
         throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
     }
 
     /**
-     * The configuration without one of the stores that this scheduler works on; empty when that was
-     * the last one, so that the scheduler has no purpose any more.
+     * Returns the configuration without the given store, or an empty map if that was the last store
+     * and the scheduler should be removed.
      *
-     * @throws SchedulerRefused if the store is not listed
+     * @throws SchedulerRefused if the store is not in the configuration
      */
     default Map<String, Object> without(long storeId) {
         throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
     }
 
-    /** Marks the stores that it works on, before the first round. */
+    /** Sets the scheduler's flags on its stores. Called before the first round. */
     default void start() {}
 
-    /** Takes all its marks off the stores again. */
+    /** Clears all flags that the scheduler has set on stores. */
     default void stop() {}
 }

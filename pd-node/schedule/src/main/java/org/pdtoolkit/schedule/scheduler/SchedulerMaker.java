@@ -7,7 +7,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.region.KeySpan;
 
-/** Makes schedulers of every type that there is, from arguments or from a kept configuration. */
+/** Creates schedulers of every type from arguments or from a persisted configuration. */
 final class SchedulerMaker {
     private final Cluster cluster;
     private final Operators operators;
@@ -18,8 +18,8 @@ final class SchedulerMaker {
     }
 
     /**
-     * @param config as {@link Scheduler#config()} returned it; what is missing gets its standard
-     * @throws SchedulerRefused if a value is bad
+     * @param config a result of {@link Scheduler#config()}; missing settings get their defaults
+     * @throws SchedulerRefused if a value is invalid
      */
     Scheduler make(SchedulerType type, Map<String, Object> config) {
         return switch (type) {
@@ -45,9 +45,9 @@ final class SchedulerMaker {
     }
 
     /**
-     * The configuration that arguments stand for.
+     * Converts scheduler arguments to a configuration.
      *
-     * @param arguments as {@code schedulers-v2} keeps them; keys are escaped as in a URL
+     * @param arguments the arguments as stored in {@code schedulers-v2}, with URL-escaped keys
      */
     Map<String, Object> config(SchedulerType type, List<String> arguments) {
         Map<String, Object> config = new LinkedHashMap<>();

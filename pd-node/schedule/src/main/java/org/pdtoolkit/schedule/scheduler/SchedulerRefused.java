@@ -2,30 +2,32 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.Objects;
 
-/** A request to the schedulers that cannot be carried out. Nothing has changed. */
+/** Thrown when a scheduler request is rejected. The request has changed nothing. */
 public final class SchedulerRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What an answer depends on. Those with a text of their own have it in PD too. */
+    /**
+     * The kind of error, which determines the response. The fixed messages are the same as PD's.
+     */
     public enum Problem {
-        /** A scheduler of that name runs already. */
+        /** A scheduler with that name is already running. */
         EXISTS("scheduler existed"),
-        /** No scheduler of that name runs. */
+        /** No scheduler with that name is running. */
         NOT_FOUND("scheduler not found"),
-        /** The scheduler has no such store in its list. */
+        /** The store or job is not in the scheduler's configuration. */
         NOT_LISTED("the config does not exist"),
         STORE_NOT_FOUND(""),
-        /** A value that the scheduler does not take. */
+        /** A value is invalid. */
         INVALID(""),
-        /** A value of another type than the scheduler takes. */
+        /** A value has the wrong type. */
         WRONG_TYPE(""),
-        /** A text that should be the id of a store. */
+        /** A string is not a valid store id. */
         NO_ID("invalid data, must 8 bytes, but %d"),
-        /** A setting that is missing or contradicts another; the text says which. */
+        /** A setting is missing or conflicts with another. The message names the setting. */
         WRONG_CONFIG(""),
-        /** A value that is fixed as long as the scheduler runs. */
+        /** The value cannot be changed while the scheduler is running. */
         FIXED(""),
-        /** The scheduler has nothing that could be set. */
+        /** The scheduler has no configurable settings. */
         NOT_CONFIGURABLE("not implements");
 
         private final String text;
@@ -55,8 +57,10 @@ public final class SchedulerRefused extends RuntimeException {
     }
 
     /**
-     * @param field Go's names of the structure and the field
-     * @param type Go's name
+     * Returns the error that Go's JSON decoder reports for a type mismatch.
+     *
+     * @param field the Go struct and field name
+     * @param type the expected Go type
      */
     static SchedulerRefused wrongType(Object value, String field, String type) {
         return new SchedulerRefused(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** All schedulers of PD, by the names that its API and its stored configuration know. */
+/** All PD scheduler types, with their names in the API and in the persisted configuration. */
 public enum SchedulerType {
     BALANCE_REGION("balance-region"),
     BALANCE_LEADER("balance-leader"),
@@ -27,7 +27,7 @@ public enum SchedulerType {
     SHUFFLE_REGION("shuffle-region"),
     TRANSFER_WITNESS_LEADER("transfer-witness-leader");
 
-    /** Those that run in every cluster unless they are removed, in the order of PD's list. */
+    /** The default schedulers, in PD's order. They run in every cluster unless removed. */
     public static final List<SchedulerType> STANDARD =
             List.of(
                     BALANCE_REGION,
@@ -56,22 +56,24 @@ public enum SchedulerType {
         this.text = text;
     }
 
-    /** As the list {@code schedulers-v2} of the schedule configuration names it. */
+    /** Returns the type name used in {@code schedulers-v2} in the schedule configuration. */
     public String listed() {
         return listed;
     }
 
-    /** As the API names it. */
+    /** Returns the scheduler name used in the API. */
     public String text() {
         return text;
     }
 
-    /** Whether it takes leaders away from where they must not stay; others only even out. */
+    /**
+     * Returns whether this type evicts leaders. Such schedulers run before those that only balance.
+     */
     boolean urgent() {
         return URGENT.contains(this);
     }
 
-    /** By the name of the API; for scatter-range its short form will do too. */
+    /** Finds a type by its API name. Also accepts the short name {@code scatter-range}. */
     public static Optional<SchedulerType> of(String name) {
         return Arrays.stream(values())
                 .filter(type -> type.text.equals(name))
@@ -79,7 +81,7 @@ public enum SchedulerType {
                 .or(() -> name.equals(SCATTER_RANGE.listed) ? ofListed(name) : Optional.empty());
     }
 
-    /** By the name in {@code schedulers-v2}. */
+    /** Finds a type by its name in {@code schedulers-v2}. */
     public static Optional<SchedulerType> ofListed(String name) {
         return Arrays.stream(values()).filter(type -> type.listed.equals(name)).findAny();
     }

@@ -6,18 +6,18 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.operator.Operators;
 
-/** Loads the configurations of schedulers on trial, in an empty cluster of its own. */
+/** Validates scheduler configurations by loading them into a private, empty cluster. */
 public final class SchedulerValidator {
     private final SchedulerMaker maker;
 
     public SchedulerValidator() {
-        // No round runs here, so neither ids nor random numbers are drawn.
+        // No scheduler runs in this cluster, so it needs neither ids nor random numbers.
         Cluster empty = new Cluster(() -> PeerIds.NONE, () -> 0);
         maker = new SchedulerMaker(empty, new Operators(empty));
     }
 
     /**
-     * Accepts any configuration of a scheduler that this version does not know.
+     * Validates a scheduler's configuration. Any configuration of an unknown scheduler is accepted.
      *
      * @throws SchedulerRefused if the scheduler could not start with the configuration
      */

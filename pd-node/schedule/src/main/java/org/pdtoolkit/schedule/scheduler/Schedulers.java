@@ -20,29 +20,28 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 /**
- * The running schedulers: each has its turn when its time has come, and what it finds goes into the
- * queue of operators.
+ * Runs each scheduler at its interval and submits the resulting operators to the operator queue.
  *
- * <p>Two things outlive a change of the leader: the list of schedulers, and what each of them keeps
- * for itself. What clients want changed is written first: {@link #add}, {@link #remove}, {@link
- * #configure} and {@link #forget} only say what to write, and {@link #follow} makes it true. What
- * schedulers find out by themselves is true first, and {@link #takeChanges} says what to write.
+ * <p>The scheduler list and each scheduler's configuration survive a PD leader change. Client
+ * changes are persisted before they take effect: {@link #add}, {@link #remove}, {@link #configure}
+ * and {@link #forget} only return what to persist, and {@link #follow} applies it. State that a
+ * scheduler changes itself takes effect first, and {@link #takeChanges} returns it for persisting.
  *
  * <p>Thread: the owner of the cluster.
  */
 public final class Schedulers {
-    /** In {@link #pause}: every scheduler. */
+    /** The name that selects every scheduler in {@link #pause}. */
     public static final String ALL = "all";
 
     private static final String BALANCE_RANGE = SchedulerType.BALANCE_RANGE.text();
     private static final String LAST_STORE = "The last store has been deleted";
 
     /**
-     * An entry of the list {@code schedulers-v2}.
+     * An entry of the {@code schedulers-v2} list.
      *
      * @param type see {@link SchedulerType#listed()}
-     * @param arguments keys in them are escaped as in a URL
-     * @param disabled a standard scheduler that was removed, so that it does not come back
+     * @param arguments the scheduler's arguments, with URL-escaped keys
+     * @param disabled true for a removed default scheduler, so that it is not created again
      */
     public record Entry(String type, List<String> arguments, boolean disabled) {
         public Entry {
@@ -51,20 +50,21 @@ public final class Schedulers {
     }
 
     /**
-     * When a scheduler rests, in monotonic milliseconds.
+     * The period for which a scheduler is paused, in monotonic milliseconds.
      *
-     * @param until exclusive
+     * @param until the end of the period, exclusive
      */
     public record Pause(long since, long until) {
         public static final Pause NONE = new Pause(0, 0);
     }
 
     /**
-     * What has to be stored.
+     * The changes to persist.
      *
-     * @param list all of it
-     * @param configs those that change, by the names of the schedulers; an empty one is deleted
-     * @param answer for the client; null when there is nothing to say
+     * @param list the complete scheduler list
+     * @param configs the changed configurations, keyed by scheduler name; an empty configuration
+     *     means deletion
+     * @param answer the response message, or null if there is none
      */
     public record Changes(
             List<Entry> list, Map<String, Map<String, Object>> configs, String answer) {}
@@ -78,13 +78,19 @@ public final class Schedulers {
     private final Map<String, Turn> running = new TreeMap<>();
     private List<Entry> list = List.of();
 
-    /** By the names of the schedulers, as they are on disk or about to be. */
+    /** The configurations that are persisted or being persisted, keyed by scheduler name. */
     private final Map<String, Map<String, Object>> stored = new HashMap<>();
 
-    /** The same as they are on disk. A write that failed leaves a difference, and is repeated. */
+    /**
+     * The configurations known to be persisted. After a failed write they differ from the
+     * schedulers' state, so the write is retried.
+     */
     private final Map<String, Map<String, Object>> durable = new HashMap<>();
 
-    /** Schedulers whose records are invalid. Only a client's request replaces such a record. */
+    /**
+     * The schedulers whose persisted records are invalid. Only a client request replaces such a
+     * record.
+     */
     private Set<String> invalid = Set.of();
 
     public Schedulers(Cluster cluster, Operators operators) {
@@ -93,7 +99,7 @@ public final class Schedulers {
         maker = new SchedulerMaker(cluster, operators);
     }
 
-    /** The list of a new cluster. */
+    /** Returns the default scheduler list of a new cluster. */
     public static List<Entry> standard() {
         return SchedulerType.STANDARD.stream()
                 .map(type -> new Entry(type.listed(), List.of(), false))
@@ -106,13 +112,14 @@ public final class Schedulers {
     }
 
     /**
-     * Starts, changes and stops schedulers until they are what was stored. The kept configuration
-     * of a scheduler wins over its arguments.
+     * Starts, updates and stops schedulers to match the persisted state. A scheduler's persisted
+     * configuration takes precedence over its arguments.
      *
-     * @param entries empty: the standard ones
-     * @param configs all that are kept, by the names of the schedulers
-     * @param unreadable the schedulers whose records are invalid, and so not in {@code configs}
-     * @return why some do not run: they are unknown, or a value is bad
+     * @param entries the scheduler list, or an empty list for the default schedulers
+     * @param configs all persisted configurations, keyed by scheduler name
+     * @param unreadable the schedulers whose records are invalid and therefore missing from {@code
+     *     configs}
+     * @return an error message for each scheduler that is unknown or has an invalid configuration
      */
     public List<String> follow(
             List<Entry> entries, Map<String, Map<String, Object>> configs, Set<String> unreadable) {
@@ -169,10 +176,10 @@ public final class Schedulers {
     }
 
     /**
-     * A further scheduler.
+     * Returns the changes that add a scheduler.
      *
      * @param arguments see {@link Entry}
-     * @throws SchedulerRefused if it runs already or does not like its arguments
+     * @throws SchedulerRefused if the scheduler is already running or its arguments are invalid
      */
     public Changes add(SchedulerType type, List<String> arguments) {
         Scheduler scheduler = maker.make(type, maker.config(type, arguments));
@@ -180,7 +187,7 @@ public final class Schedulers {
             throw new SchedulerRefused(Problem.EXISTS);
         }
         List<Entry> longer = new ArrayList<>(list);
-        // An entry of this name could not be started.
+        // Replace any entry with this name that failed to start.
         longer.removeIf(listed -> runs(listed, scheduler.name()));
         Entry entry = new Entry(type.listed(), arguments, false);
         int disabled = longer.indexOf(new Entry(type.listed(), arguments, true));
@@ -194,8 +201,9 @@ public final class Schedulers {
     }
 
     /**
-     * One scheduler less, or the entry or invalid record of one that could not be started. A
-     * standard one stays in the list, so that it does not come back.
+     * Returns the changes that remove a scheduler, or the entry or invalid record of a scheduler
+     * that failed to start. A default scheduler stays in the list as disabled, so that it is not
+     * created again.
      */
     public Changes remove(String name) {
         List<Entry> shorter = new ArrayList<>();
@@ -212,7 +220,7 @@ public final class Schedulers {
         return new Changes(shorter, Map.of(name, Map.of()), "The scheduler is removed.");
     }
 
-    /** Whether the entry asks for this scheduler. */
+    /** Returns whether the entry enables the scheduler with this name. */
     private static boolean runs(Entry entry, String name) {
         return !entry.disabled()
                 && SchedulerType.ofListed(entry.type())
@@ -221,20 +229,20 @@ public final class Schedulers {
     }
 
     /**
-     * Other settings for a scheduler.
+     * Returns the changes that update a scheduler's configuration.
      *
-     * @param input what a client sent
+     * @param input the request body
      */
     public Changes configure(String name, Map<String, Object> input) {
         return changed(name, get(name).changed(input));
     }
 
-    /** A further range to be evened out; see {@link BalanceRange#withJob}. */
+    /** Returns the changes that add a balance-range job; see {@link BalanceRange#withJob}. */
     public Changes addJob(Map<String, Object> input, List<String> keys) {
         return changed(BALANCE_RANGE, ranges().withJob(input, keys));
     }
 
-    /** A range no longer to be evened out. */
+    /** Returns the changes that cancel a balance-range job. */
     public Changes cancelJob(long id) {
         return changed(BALANCE_RANGE, ranges().withoutJob(id));
     }
@@ -247,7 +255,10 @@ public final class Schedulers {
         return new Changes(list, Map.of(name, change.config()), change.answer());
     }
 
-    /** One store less for evict-leader or grant-leader, which goes with the last one. */
+    /**
+     * Returns the changes that remove a store from evict-leader or grant-leader. Removing the last
+     * store removes the scheduler.
+     */
     public Changes forget(String name, long storeId) {
         Map<String, Object> rest = get(name).without(storeId);
         return rest.isEmpty()
@@ -256,7 +267,9 @@ public final class Schedulers {
     }
 
     /**
-     * @throws SchedulerRefused if no such scheduler runs
+     * Returns the running scheduler with this name.
+     *
+     * @throws SchedulerRefused if there is none
      */
     public Scheduler get(String name) {
         return turn(name).scheduler;
@@ -270,15 +283,15 @@ public final class Schedulers {
         return turn;
     }
 
-    /** Names of all that run, paused ones too. */
+    /** Returns the names of all running schedulers, including paused ones. */
     public List<String> names() {
         return List.copyOf(running.keySet());
     }
 
     /**
-     * Lets a scheduler rest, or all of them.
+     * Pauses one scheduler, or all of them if the name is {@link #ALL}.
      *
-     * @param seconds 0 or less: it goes on
+     * @param seconds the duration; 0 or less resumes the scheduler
      */
     public void pause(String name, long seconds) {
         long now = cluster.now();
@@ -287,7 +300,7 @@ public final class Schedulers {
         turns.forEach(turn -> turn.pause(pause));
     }
 
-    /** Those that rest, by name. */
+    /** Returns the paused schedulers, keyed by name. */
     public Map<String, Pause> paused() {
         Map<String, Pause> paused = new TreeMap<>();
         running.forEach((name, turn) -> paused.put(name, turn.pause()));
@@ -295,17 +308,17 @@ public final class Schedulers {
         return paused;
     }
 
-    /** For {@code schedulers-v2}. */
+    /** Returns the entries of {@code schedulers-v2}. */
     public List<Entry> list() {
         return List.copyOf(list);
     }
 
-    /** As {@link #tick(Trail)}, and no caller listens. */
+    /** Like {@link #tick(Trail)}, without a listener. */
     public void tick() {
         tick(Trail.SILENT);
     }
 
-    /** A store has reported a region that a witness leads. */
+    /** Notifies transfer-witness-leader of a region whose leader is a witness. */
     public void ledByWitness(Region region) {
         Turn turn = running.get(SchedulerType.TRANSFER_WITNESS_LEADER.text());
         if (turn != null) {
@@ -314,8 +327,8 @@ public final class Schedulers {
     }
 
     /**
-     * Lets every scheduler work whose time has come. Many of them share a limit, and those that
-     * only even out always find something in a large cluster: the urgent ones come first.
+     * Runs every scheduler that is due. Urgent schedulers run first, because many schedulers share
+     * a limit and the balancing schedulers always find work in a large cluster.
      */
     public void tick(Trail trail) {
         List<Turn> turns = new ArrayList<>(running.values());
@@ -334,13 +347,13 @@ public final class Schedulers {
         }
     }
 
-    /** Takes all marks off the stores; this leadership is over. */
+    /** Stops all schedulers and clears their flags on stores. Called when PD leadership ends. */
     public void stop() {
         running.values().forEach(turn -> turn.scheduler.stop());
         running.clear();
     }
 
-    /** What a scheduler does and what keeps it from more. Null before its first round. */
+    /** Returns the scheduler's diagnosis, or null before its first round. */
     public Diagnosis diagnosis(String name) {
         Turn turn = running.get(name);
         return turn == null
@@ -348,7 +361,7 @@ public final class Schedulers {
                 : turn.diagnosis();
     }
 
-    /** Why a store neither gives nor takes, by the names of the schedulers that pass it over. */
+    /** Returns why schedulers skip the store as a source or target, keyed by scheduler name. */
     public Map<String, Verdict> explainStore(long storeId) {
         Map<String, Verdict> verdicts = new TreeMap<>();
         running.forEach(
@@ -363,8 +376,8 @@ public final class Schedulers {
     }
 
     /**
-     * What schedulers have found out and is not stored yet, such as which store is slow. By the
-     * names of the schedulers.
+     * Returns the configurations with unpersisted state, such as a detected slow store, keyed by
+     * scheduler name.
      */
     public Map<String, Map<String, Object>> takeChanges() {
         Map<String, Map<String, Object>> changes = new TreeMap<>();

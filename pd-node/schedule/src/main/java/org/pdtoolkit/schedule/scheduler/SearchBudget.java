@@ -6,22 +6,22 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Bounds the work of a scheduler's round to a multiple of the number of stores.
+ * Limits the work of a scheduler round to a multiple of the number of stores.
  *
- * <p>Where the rules forbid every move, as between zones of different sizes, a full search compares
- * each source with each target. A round that has used up its budget stops, and the next one
- * continues with the next source.
+ * <p>If the placement rules forbid every move, for example between zones of different sizes, a full
+ * search compares every source with every target. A round stops when its budget is exhausted, and
+ * the next round continues with the next source.
  */
 final class SearchBudget {
     private static final int TARGETS_PER_STORE = 4;
 
-    /** Enough for a full search in a small cluster. */
+    /** The minimum budget, which allows a full search in a small cluster. */
     private static final int TARGETS_MIN = 2_048;
 
     private int nextSource;
     private long left;
 
-    /** Returns the first operator that {@code move} finds for a source, or none. */
+    /** Returns the first operator that {@code move} creates for a source, or an empty list. */
     List<Operator> search(List<Store> sources, int targets, Function<Store, Operator> move) {
         left = Math.max(TARGETS_MIN, (long) TARGETS_PER_STORE * targets);
         for (int i = nextSource < sources.size() ? nextSource : 0; i < sources.size(); i++) {

@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Moves leaders of hot regions to new places by chance, to test what depends on them. */
+/** Moves the leaders of hot regions to random stores. Intended for testing. */
 final class ShuffleHotRegion implements Scheduler {
     private static final String LIMIT = "limit";
     private static final String MOVE = "random-move-hot-leader";
@@ -58,26 +58,26 @@ final class ShuffleHotRegion implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         Traffic traffic = cluster.chance().nextBoolean() ? Traffic.READ : Traffic.WRITE;
         List<StoreLoad> loads = cluster.hot().asLeaders(traffic);
         for (StoreLoad load : RegionPicker.shuffled(loads, cluster.chance())) {
             for (HotPeer hot : RegionPicker.shuffled(load.peers(), cluster.chance())) {
                 Region region = cluster.regions().get(hot.regionId());
-                if (region != null && regions.movable(region, Priority.LOW, telling)) {
-                    return move(region, telling);
+                if (region != null && regions.movable(region, Priority.LOW, skips)) {
+                    return move(region, skips);
                 }
             }
         }
         return List.of();
     }
 
-    private List<Operator> move(Region region, Telling telling) {
+    private List<Operator> move(Region region, Telling skips) {
         Store source = cluster.stores().get(region.leader().storeId());
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
                 regions.store(
-                        store -> regions.takes(region, fit, source, store, Priority.LOW, telling));
+                        store -> regions.takes(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }
@@ -94,7 +94,7 @@ final class ShuffleHotRegion implements Scheduler {
                                     Kind.LEADER)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
-            telling.target(region.id(), taker.id(), Reason.CREATE_OPERATOR_FAILED);
+            skips.target(region.id(), taker.id(), Reason.CREATE_OPERATOR_FAILED);
             return List.of();
         }
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Moves leaders about by chance, to test what depends on them. */
+/** Transfers leaders to random stores. Intended for testing. */
 final class ShuffleLeader extends RangedScheduler {
     private final Cluster cluster;
     private final Operators operators;
@@ -37,8 +37,8 @@ final class ShuffleLeader extends RangedScheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
-        Store taker = regions.store(store -> takes(store, telling));
+        Telling skips = new Telling(trail, name());
+        Store taker = regions.store(store -> takes(store, skips));
         if (taker == null) {
             return List.of();
         }
@@ -48,7 +48,7 @@ final class ShuffleLeader extends RangedScheduler {
                         target,
                         Part.FOLLOWER,
                         spans(),
-                        telling,
+                        skips,
                         regions.free(Priority.LOW),
                         regions::led,
                         regions::healthy);
@@ -60,16 +60,16 @@ final class ShuffleLeader extends RangedScheduler {
                     Orders.transferLeader(cluster, region, name(), target, Kind.ADMIN)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
-            telling.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);
+            skips.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);
             return List.of();
         }
     }
 
-    private boolean takes(Store store, Telling telling) {
+    private boolean takes(Store store, Telling skips) {
         Reason reason = StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.LOW);
         reason = reason == null ? StoreFilter.specialTarget(store) : reason;
         if (reason != null) {
-            telling.target(0, store.id(), reason);
+            skips.target(0, store.id(), reason);
         }
         return reason == null;
     }

@@ -22,11 +22,11 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Moves peers about by chance, to test what depends on them. */
+/** Moves peers to random stores. Intended for testing. */
 final class ShuffleRegion implements Scheduler {
     private static final String ROLES = "roles";
 
-    /** What may be moved, in the order of preference. */
+    /** The peer roles that can be moved, in order of preference. */
     private static final Map<String, Part> PARTS = new LinkedHashMap<>();
 
     static {
@@ -74,23 +74,23 @@ final class ShuffleRegion implements Scheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         for (Store source : RegionPicker.shuffled(cluster.stores().all(), cluster.chance())) {
             Reason reason = StoreFilter.check(cluster, source, Role.REGION_SOURCE, Priority.LOW);
             reason = reason == null ? StoreFilter.specialSource(cluster, source) : reason;
             if (reason != null) {
-                telling.source(source.id(), reason);
+                skips.source(source.id(), reason);
                 continue;
             }
-            Region region = pick(source, telling);
+            Region region = pick(source, skips);
             if (region != null) {
-                return move(region, source, telling);
+                return move(region, source, skips);
             }
         }
         return List.of();
     }
 
-    private Region pick(Store source, Telling telling) {
+    private Region pick(Store source, Telling skips) {
         Region region = null;
         for (Map.Entry<String, Part> part : PARTS.entrySet()) {
             if (region == null && roles.contains(part.getKey())) {
@@ -99,7 +99,7 @@ final class ShuffleRegion implements Scheduler {
                                 source.id(),
                                 part.getValue(),
                                 spans,
-                                telling,
+                                skips,
                                 regions.free(Priority.LOW),
                                 regions::led,
                                 regions::healthy,
@@ -109,11 +109,11 @@ final class ShuffleRegion implements Scheduler {
         return region;
     }
 
-    private List<Operator> move(Region region, Store source, Telling telling) {
+    private List<Operator> move(Region region, Store source, Telling skips) {
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
                 regions.store(
-                        store -> regions.takes(region, fit, source, store, Priority.LOW, telling));
+                        store -> regions.takes(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }
@@ -124,7 +124,7 @@ final class ShuffleRegion implements Scheduler {
                     Orders.movePeer(cluster, region, name(), source.id(), wanted, Kind.REGION)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
-            telling.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);
+            skips.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);
             return List.of();
         }
     }
@@ -150,7 +150,8 @@ final class ShuffleRegion implements Scheduler {
     @Override
     public Change changed(Map<String, Object> input) {
         if (!(input.get(ROLES) instanceof List<?> list)) {
-            throw SchedulerRefused.invalid("roles are a list, not " + input.get(ROLES));
+            throw SchedulerRefused.invalid(
+                    "invalid roles: expected a list, got " + input.get(ROLES));
         }
         Map<String, Object> changed = config();
         changed.put(ROLES, roles(list));

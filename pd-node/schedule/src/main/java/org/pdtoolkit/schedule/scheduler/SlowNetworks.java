@@ -12,33 +12,33 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Finds stores with a slow network. Every store reports how slow the ways to the others are; which
- * end of a slow way is to blame shows only in the other ways of both.
+ * Detects stores with a slow network. Each store reports a slow score for its link to every other
+ * store. The remaining links of both ends show which end of a slow link is at fault.
  *
- * <p>A store that was found gets no more leaders until it has recovered. If it stays very slow, its
- * leaders leave too. One at a time; others that are found meanwhile wait.
+ * <p>A slow store receives no new leaders until it recovers. If it stays very slow, its leaders are
+ * evicted too. Only one store is handled at a time; other slow stores wait.
  */
 final class SlowNetworks {
-    /** From this score on something is wrong with a way. */
+    /** The minimum score of a broken link. */
     private static final long BROKEN = 95;
 
-    /** From this score on a way is unsteady. */
+    /** The minimum score of an unstable link. */
     private static final long UNSTEADY = 10;
 
     private static final int UNSTEADY_WAYS = 2;
 
-    /** With fewer ways there is nothing to compare. */
+    /** The minimum number of links that a store needs for a meaningful comparison. */
     private static final int WAYS_MIN = 3;
 
-    /** The average of a store that is to be emptied of leaders. */
+    /** The average link score at which a store's leaders are evicted. */
     private static final long HOPELESS = 99;
 
-    /** For so many heartbeats in a row. */
+    /** The number of consecutive heartbeats that must reach {@link #HOPELESS} before eviction. */
     private static final int HOPELESS_HEARTBEATS = 6;
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** What is known of a slow store. */
+    /** The detection state of a slow store. */
     private static final class Slow {
         private long fineSince = NEVER;
         private long lastHeartbeat = NEVER;
@@ -58,10 +58,10 @@ final class SlowNetworks {
     }
 
     /**
-     * Replaces the state with the stored one.
+     * Replaces the in-memory state with the persisted state.
      *
-     * @param storedPaused stores that get no leaders
-     * @param storedEvicted those of them whose leaders are evicted
+     * @param storedPaused the stores that receive no new leaders
+     * @param storedEvicted the paused stores whose leaders are evicted
      */
     void restore(List<Long> storedPaused, List<Long> storedEvicted) {
         forgetAll();
@@ -87,9 +87,9 @@ final class SlowNetworks {
     }
 
     /**
-     * Takes in what the stores have reported.
+     * Updates the set of slow stores from the latest network slow scores.
      *
-     * @param recoveryMillis how long a store must be fine before it gets leaders again
+     * @param recoveryMillis how long a store must be healthy before it receives leaders again
      */
     void look(long recoveryMillis) {
         Set.copyOf(slow.keySet()).forEach(id -> follow(id, recoveryMillis));
@@ -146,14 +146,14 @@ final class SlowNetworks {
         paused.removeIf(id -> id == storeId);
     }
 
-    /** Scores of the ways to all stores that are not known to be slow. */
+    /** Returns the scores of the store's links, excluding links to known slow stores. */
     private Map<Long, Long> ways(Store store) {
         Map<Long, Long> ways = new HashMap<>(store.stats().networkSlowScores());
         ways.keySet().removeAll(slow.keySet());
         return ways;
     }
 
-    /** For both ends of each broken way, the other ends. */
+    /** Maps each store that has a broken link to the stores at the other ends. */
     private Map<Long, Set<Long>> brokenWays() {
         Map<Long, Set<Long>> broken = new HashMap<>();
         for (Store store : cluster.stores().all()) {
@@ -172,7 +172,10 @@ final class SlowNetworks {
         return broken;
     }
 
-    /** All ways to a store are broken, or others of its own ways are unsteady too. */
+    /**
+     * Returns whether the store is the cause: either all its links are broken, or enough of its
+     * other links are unstable.
+     */
     private boolean toBlame(Store store, Set<Long> broken) {
         Map<Long, Long> ways = ways(store);
         if (slow.containsKey(store.id()) || ways.size() < WAYS_MIN) {

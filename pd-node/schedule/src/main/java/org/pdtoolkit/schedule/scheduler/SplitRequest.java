@@ -22,15 +22,16 @@ import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A client's wish to split regions at some keys. Each region gets one operator for all keys in it.
- * When its parts have reported, their ids are known; keys without a new region are tried again.
+ * A client request to split regions at the given keys. Each region gets one operator for all keys
+ * inside it. The ids of the new regions come from their heartbeats, and keys that produce no new
+ * region are retried.
  *
  * <p>Thread: the owner of the cluster.
  */
 public final class SplitRequest {
     private static final String DESCRIPTION = "region-splitter";
 
-    /** How long stores may take for the splits of one try. */
+    /** The timeout for the splits of one attempt. */
     private static final long WAIT_MILLIS = 60_000;
 
     private final Cluster cluster;
@@ -44,8 +45,9 @@ public final class SplitRequest {
     private long waitUntil;
 
     /**
-     * @param retries how often, after the first time; at most 30
-     * @param toCheck is told the id of each region that first needs its replicas
+     * @param retries the number of retries after the first attempt, at most 30
+     * @param toCheck receives the id of each region that is not fully replicated and needs repair
+     *     first
      */
     public SplitRequest(
             Cluster cluster,
@@ -61,7 +63,7 @@ public final class SplitRequest {
         this.keys = left.size();
     }
 
-    /** Goes on with the request if it is time; returns whether it is done. */
+    /** Continues the request if an attempt is due, and returns whether the request is finished. */
     public boolean work() {
         collect();
         if (awaited.isEmpty() && retries.due(cluster.now()) && !left.isEmpty()) {
@@ -72,7 +74,10 @@ public final class SplitRequest {
         return awaited.isEmpty() && (retries.over() || left.stream().allMatch(this::isBoundary));
     }
 
-    /** No retry can split at a key that starts a region already. */
+    /**
+     * Returns whether the key is already the start key of a region, so that retrying a split there
+     * is useless.
+     */
     private boolean isBoundary(Bytes key) {
         Region region = cluster.regions().at(key);
         return region != null && region.startKey().equals(key);
@@ -103,7 +108,10 @@ public final class SplitRequest {
                         });
     }
 
-    /** The keys inside each region that can be split; a key that starts a region splits nothing. */
+    /**
+     * Groups the keys by region, omitting regions that cannot be split and keys that are already
+     * region boundaries.
+     */
     Map<Long, List<Bytes>> byRegion(Collection<Bytes> wanted) {
         Map<Long, List<Bytes>> groups = new TreeMap<>(Long::compareUnsigned);
         for (Bytes key : wanted) {
@@ -135,7 +143,7 @@ public final class SplitRequest {
         }
     }
 
-    /** How much of the request is done. */
+    /** Returns the percentage of keys that have been split. */
     public int percentage() {
         return keys == 0 ? 0 : 100 - left.size() * 100 / keys;
     }

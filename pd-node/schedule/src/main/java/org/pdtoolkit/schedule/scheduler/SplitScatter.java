@@ -20,8 +20,8 @@ import org.pdtoolkit.schedule.region.TableKey;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Spreads the parts of regions that were split because of their load: otherwise they would go on
- * loading the same stores.
+ * Scatters the regions that result from a load-based split, which would otherwise keep loading the
+ * same stores.
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -33,11 +33,11 @@ public final class SplitScatter {
     private static final long RETRY_MILLIS = 1_000;
 
     /**
-     * A region to be scattered.
+     * A region that is waiting to be scattered.
      *
      * @param parent the region that was split
-     * @param family all that came out of the split, with the parent
-     * @param parentVersion shows that the split is done
+     * @param family all regions that result from the split, including the parent
+     * @param parentVersion the parent's epoch version once the split has finished
      */
     private record Waiting(
             long regionId,
@@ -53,9 +53,10 @@ public final class SplitScatter {
     }
 
     /**
-     * Regions that are spread among each other.
+     * A group of regions that are spread evenly.
      *
-     * @param span of their table or index; null when they only come from one split
+     * @param span the key range of their table or index, or null if the group is just the result of
+     *     one split
      */
     private record Group(String name, KeySpan span) {}
 
@@ -72,10 +73,11 @@ public final class SplitScatter {
     }
 
     /**
-     * Remembers a split. It is left out as a whole when there is no room for all of its parts.
+     * Queues the regions of a split for scattering. Ignores the whole split if the queue has no
+     * room for all its regions.
      *
-     * @param parentVersion of the region that asked to be split, before the split
-     * @param parts ids of the new regions
+     * @param parentVersion the parent's epoch version before the split
+     * @param parts the ids of the new regions
      */
     public void split(long parent, long parentVersion, List<Long> parts) {
         if (parts.isEmpty() || limit() == 0) {
@@ -105,7 +107,7 @@ public final class SplitScatter {
         waiting.values().removeIf(region -> cluster.now() >= region.expiresAt());
     }
 
-    /** Scatters as many regions as may move at a time. */
+    /** Scatters queued regions, up to {@code split-scatter-schedule-limit}. */
     public void tick() {
         forgetOld();
         if (limit() == 0) {
@@ -158,7 +160,10 @@ public final class SplitScatter {
         }
     }
 
-    /** The index that holds the whole region, or else its table, or else just the split. */
+    /**
+     * Returns the region's group: the index that contains the whole region, or else its table, or
+     * else its split.
+     */
     private static Group group(Region region, long parent) {
         TableKey key = TableKey.of(region.startKey());
         if (key == null) {
@@ -172,7 +177,10 @@ public final class SplitScatter {
                         key.tableSpan());
     }
 
-    /** What the stores hold of the group, with all that is on its way. */
+    /**
+     * Returns the group's peer and leader counts per store, including the influence of running
+     * operators.
+     */
     private ScatterGroup counts(Group group, List<Long> family) {
         ScatterGroup counts = new ScatterGroup();
         if (group.span() != null) {

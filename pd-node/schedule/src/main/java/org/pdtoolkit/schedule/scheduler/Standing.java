@@ -1,12 +1,12 @@
 package org.pdtoolkit.schedule.scheduler;
 
 /**
- * How full a store is for a scheduler that evens stores out. It gives to another store as long as
- * its {@code asSource} is above the other's {@code asTarget}; by how much it is below says how far
- * the two are from a move.
+ * The scores of a store in a balancing scheduler. A move is possible while the source's {@code
+ * asSource} exceeds the target's {@code asTarget}; otherwise the difference shows how far the
+ * stores are from a move.
  *
- * @param score what is there; the number that PD's dashboards show
- * @param asSource less what is tolerated and what is on its way
- * @param asTarget the same in addition
+ * @param score the current score, as shown on PD's dashboards
+ * @param asSource the score after subtracting the tolerance and the pending influence
+ * @param asTarget the score after adding the tolerance and the pending influence
  */
 public record Standing(double score, double asSource, double asTarget) {}

@@ -4,8 +4,8 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Trail;
 
 /**
- * Tells a {@link Trail} at which step a scheduler passed something over. The steps are those of
- * PD's diagnosis: a store that gives, one of its regions, a store that takes.
+ * Reports to a {@link Trail} at which step a scheduler skipped a store or region. The steps are
+ * those of PD's diagnosis: source store, region, and target store.
  */
 final class Telling {
     static final String SOURCE = " source";
@@ -21,20 +21,20 @@ final class Telling {
         byTarget = scheduler + TARGET;
     }
 
-    /** A store is not asked to give anything. */
+    /** Records that a store was skipped as a source. */
     void source(long storeId, Reason reason) {
         trail.passedOver(bySource, reason, 0, storeId);
     }
 
-    /** A region stays on the store that would give it. */
+    /** Records that a region on a source store was skipped. */
     void region(long regionId, long storeId, Reason reason) {
         trail.passedOver(bySource, reason, regionId, storeId);
     }
 
     /**
-     * A store does not get a region.
+     * Records that a store was skipped as a target.
      *
-     * @param regionId 0: it does not get any
+     * @param regionId the region, or 0 if the store was skipped for all regions
      */
     void target(long regionId, long storeId, Reason reason) {
         trail.passedOver(byTarget, reason, regionId, storeId);

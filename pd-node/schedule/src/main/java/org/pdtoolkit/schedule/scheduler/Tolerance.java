@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
-/** Differences between stores that balancing leaves as they are, for metrics. */
+/** Exposes, for metrics, the differences between stores that balancing tolerates. */
 public final class Tolerance {
     private Tolerance() {}
 
@@ -11,7 +11,10 @@ public final class Tolerance {
         return Balance.tolerated(new WholeCluster(cluster, List.of()), Balance.Load.REGION_SIZE);
     }
 
-    /** Their number or their MiB, by which they are balanced. */
+    /**
+     * Returns the leader tolerance as a count or in MiB, depending on {@code
+     * leader-schedule-policy}.
+     */
     public static long leaders(Cluster cluster) {
         return Balance.tolerated(new WholeCluster(cluster, List.of()), Balance.leaderLoad(cluster));
     }

@@ -21,14 +21,14 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Lets others lead where a witness does: it has no data to answer from. */
+/** Transfers leadership away from witnesses, which have no data to serve requests from. */
 final class TransferWitnessLeader extends RangedScheduler {
     private static final int BATCH = 3;
     private static final int REGIONS_MAX = 10_000;
 
     private final Cluster cluster;
 
-    /** Regions that a witness led when they were last reported. */
+    /** The regions whose leader was a witness in their last heartbeat. */
     private final Set<Long> waiting = new LinkedHashSet<>();
 
     TransferWitnessLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
@@ -41,7 +41,7 @@ final class TransferWitnessLeader extends RangedScheduler {
         return SchedulerType.TRANSFER_WITNESS_LEADER;
     }
 
-    /** A store says that a witness leads the region. */
+    /** Queues a region whose heartbeat shows a witness as its leader. */
     void ledByWitness(long regionId) {
         if (waiting.size() < REGIONS_MAX) {
             waiting.add(regionId);
@@ -50,19 +50,19 @@ final class TransferWitnessLeader extends RangedScheduler {
 
     @Override
     public List<Operator> round(Trail trail) {
-        Telling telling = new Telling(trail, name());
+        Telling skips = new Telling(trail, name());
         List<Operator> found = new ArrayList<>();
         for (Iterator<Long> next = waiting.iterator(); next.hasNext() && found.size() < BATCH; ) {
             Region region = cluster.regions().get(next.next());
             next.remove();
             if (region != null && region.leader() != null && region.leader().witness()) {
-                transfer(region, telling, found);
+                transfer(region, skips, found);
             }
         }
         return found;
     }
 
-    private void transfer(Region region, Telling telling, List<Operator> found) {
+    private void transfer(Region region, Telling skips, List<Operator> found) {
         List<Long> targets = new ArrayList<>();
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
@@ -79,7 +79,7 @@ final class TransferWitnessLeader extends RangedScheduler {
             }
         }
         if (targets.isEmpty()) {
-            telling.region(region.id(), region.leader().storeId(), Reason.REGION_NO_TARGET_STORE);
+            skips.region(region.id(), region.leader().storeId(), Reason.REGION_NO_TARGET_STORE);
             return;
         }
         long any = targets.get(cluster.chance().nextInt(targets.size()));
@@ -89,7 +89,7 @@ final class TransferWitnessLeader extends RangedScheduler {
                                     cluster, region, name(), any, targets, Kind.WITNESS_LEADER)
                             .priority(Priority.URGENT));
         } catch (OperatorRefused e) {
-            telling.target(region.id(), any, Reason.CREATE_OPERATOR_FAILED);
+            skips.target(region.id(), any, Reason.CREATE_OPERATOR_FAILED);
         }
     }
 

@@ -18,23 +18,28 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Status;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 
-/** A running scheduler with its clock, its pause and what its last rounds have told. */
+/**
+ * Wraps a running scheduler with its interval, its pause state and its recent diagnostic results.
+ */
 final class Turn {
-    /** A round that finds nothing is repeated at once, for regions are picked by chance. */
+    /**
+     * The maximum number of rounds per run. An empty round is retried immediately, because regions
+     * are picked at random.
+     */
     private static final int TRIES = 10;
 
     private static final long RETRY_AFTER_FAILURE_MILLIS = 1_000;
     private static final int RESULTS_KEPT = 10;
     private static final long RESULT_MILLIS = 1_000;
 
-    /** What came out at one time. */
+    /** One diagnostic result. */
     private record Result(
             Status status, long at, Map<Long, Reason> reasons, Map<Long, Verdict> verdicts) {}
 
     final Scheduler scheduler;
     private final Cluster cluster;
 
-    /** The newest first. */
+    /** The recent results, newest first. */
     private final Deque<Result> results = new ArrayDeque<>();
 
     private long interval;
@@ -52,14 +57,16 @@ final class Turn {
         pause = until;
     }
 
-    /** {@link Schedulers.Pause#NONE} when it is over. */
+    /**
+     * Returns the current pause, or {@link Schedulers.Pause#NONE} if the scheduler is not paused.
+     */
     Schedulers.Pause pause() {
         return pause.until() > cluster.now() ? pause : Schedulers.Pause.NONE;
     }
 
     /**
-     * Runs the scheduler if it is its turn. One that the limit of its operators holds back keeps
-     * its turn, and goes on as soon as one of them ends.
+     * Runs the scheduler if it is due. A scheduler that is blocked by its schedule limit stays due,
+     * and runs as soon as an operator ends.
      */
     List<Operator> tick(Trail trail) {
         if (cluster.now() < nextAt) {
@@ -79,7 +86,10 @@ final class Turn {
         return found;
     }
 
-    /** Hears what has become of the operators that it found. There may be no room for any. */
+    /**
+     * Delays the next round if all submitted operators have already ended, for example because the
+     * queue had no room.
+     */
     void offered(List<Operator> found) {
         if (found.stream().allMatch(operator -> operator.status().ended())) {
             nextAt = Math.max(nextAt, cluster.now() + Scheduler.INTERVAL_MIN_MILLIS);
@@ -122,8 +132,8 @@ final class Turn {
     }
 
     /**
-     * Regions may be labelled to be left alone. Evict-leader does not mind: a store could not be
-     * restarted gracefully otherwise.
+     * Returns whether the region is gone or labelled {@code schedule=deny}. Evict-leader ignores
+     * the label, because a graceful store restart needs every leader to move.
      */
     private boolean denied(Operator operator) {
         Region region = cluster.regions().get(operator.regionId());
@@ -144,7 +154,7 @@ final class Turn {
 
     private void record(Result result) {
         if (!results.isEmpty() && result.at() - results.peekFirst().at() < RESULT_MILLIS) {
-            // Its time stays, so that a busy scheduler gets a new entry every second too.
+            // Keep the old timestamp, so that a busy scheduler still gets a new entry every second.
             Result last = results.removeFirst();
             result = new Result(result.status(), last.at(), result.reasons(), result.verdicts());
         }
@@ -154,7 +164,7 @@ final class Turn {
         }
     }
 
-    /** Null before the first round. */
+    /** Returns the diagnosis, or null before the first round. */
     Diagnosis diagnosis() {
         Result last = results.peekFirst();
         if (last == null) {
@@ -168,7 +178,10 @@ final class Turn {
                 last.verdicts());
     }
 
-    /** Takes in the results before the last one that say the same; newer ones count for more. */
+    /**
+     * Summarizes the most recent consecutive results with this status, giving newer results more
+     * weight.
+     */
     private String summary(Status status) {
         if (status != Status.PENDING && status != Status.NORMAL) {
             return "";

@@ -10,15 +10,15 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Ids;
 
-/** Reads the plain values that clients send and that were stored. */
+/** Parses plain configuration values from requests and from storage. */
 final class Values {
     private static final int NAME_LENGTH_MAX = 256;
 
     private Values() {}
 
     /**
-     * Null unless it is a whole number within the bounds. JSON knows one kind of number only, so
-     * {@code 3.0} is whole.
+     * Returns the value if it is an integer within the bounds, or else null. JSON has only one
+     * number type, so {@code 3.0} counts as an integer.
      */
     static Long whole(Object value, long min, long max) {
         if (!(value instanceof Number number)) {
@@ -38,7 +38,7 @@ final class Values {
         return value == null ? byDefault : value.intValue();
     }
 
-    /** Returns a name that a client chose, unless it is too long. */
+    /** Returns a client-supplied name, or throws if it is too long. */
     static String name(String setting, String name) {
         if (name.length() > NAME_LENGTH_MAX) {
             throw SchedulerRefused.invalid(
@@ -51,7 +51,10 @@ final class Values {
         return name;
     }
 
-    /** The same with every whole number as a {@code Long}, so that it can be compared. */
+    /**
+     * Returns a copy with every integer converted to {@code Long}, so that configurations can be
+     * compared.
+     */
     static Map<String, Object> normal(Map<String, Object> config) {
         Map<String, Object> normal = new LinkedHashMap<>();
         config.forEach((name, value) -> normal.put(name, normalValue(value)));
@@ -71,7 +74,7 @@ final class Values {
         return whole == null ? value : whole;
     }
 
-    /** Ids of a list; nothing else in it counts. */
+    /** Returns the ids in a list, ignoring all other elements. */
     static List<Long> ids(Object plain) {
         List<Long> ids = new ArrayList<>();
         if (plain instanceof Collection<?> list) {
@@ -88,7 +91,7 @@ final class Values {
         return ids.isEmpty() ? 0 : ids.get(0);
     }
 
-    /** Stores and their ranges, by the ids as texts. */
+    /** Converts stores and their ranges to configuration values, keyed by store id as a string. */
     static Map<String, Object> plain(Map<Long, List<KeySpan>> stores) {
         Map<String, Object> plain = new TreeMap<>();
         stores.forEach((id, spans) -> plain.put(Long.toUnsignedString(id), Ranges.plain(spans)));
@@ -107,11 +110,12 @@ final class Values {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw SchedulerRefused.invalid("a store id is a number, not " + text);
+            throw SchedulerRefused.invalid(
+                    "invalid store id: expected an unsigned integer, got " + text);
         }
     }
 
-    /** What Go calls the type of a value that came as JSON; PD's answers say so. */
+    /** Returns the Go type name of a decoded JSON value, as used in PD's error messages. */
     static String goType(Object value) {
         if (value instanceof String) {
             return "string";
@@ -122,7 +126,7 @@ final class Values {
         return value instanceof Collection<?> ? "[]interface {}" : "map[string]interface {}";
     }
 
-    /** What JSON calls it. */
+    /** Returns the JSON type name of a value. */
     static String jsonType(Object value) {
         if (value instanceof Number) {
             return "number " + value;

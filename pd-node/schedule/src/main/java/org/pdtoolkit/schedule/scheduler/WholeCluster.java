@@ -8,12 +8,15 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * All regions, with the scores that operators of the cluster see.
+ * Scores stores by all their regions, with the scores that cluster administrators see.
  *
- * @param spans narrow down what may be moved, not what stores are judged by
+ * @param spans the key ranges whose regions may be moved; they do not affect the scores
  */
 record WholeCluster(Cluster cluster, List<KeySpan> spans) implements Field {
-    /** Below this many regions even empty ones are spread, so that a new cluster starts evenly. */
+    /**
+     * Below this number of regions, empty regions are moved too, so that a new cluster starts out
+     * balanced.
+     */
     private static final int NEW_CLUSTER_REGIONS = 100;
 
     @Override

@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Regions that are to lie together, and what becomes of them when their stores are in trouble. */
+/** Tests the placement of affinity groups, including when their stores fail. */
 class AffinityCheckerTest {
     private static final long MINUTE = 60_000;
 

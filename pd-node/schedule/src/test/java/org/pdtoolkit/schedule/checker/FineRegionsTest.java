@@ -21,7 +21,7 @@ class FineRegionsTest {
     private final Scenario scenario = new Scenario("1 2 3 4");
     private Region region = Fixture.region(1, "", "m", "1*,2,3");
 
-    /** How often the region is compared with its rules when it is checked so many times. */
+    /** Checks the region {@code checks} times and returns the number of rule fits. */
     private int fits(int checks) {
         int before = scenario.check().fits();
         scenario.check().fine().refresh();
@@ -83,7 +83,7 @@ class FineRegionsTest {
         assertEquals(3, fits(3));
     }
 
-    /** The region may have a better place there. */
+    /** The recovered store may be a better location for the region. */
     @Test
     void aStoreThatIsBackMakesItLookAgain() {
         scenario.store("4/down");

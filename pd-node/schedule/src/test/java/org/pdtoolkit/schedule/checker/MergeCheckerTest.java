@@ -45,7 +45,7 @@ class MergeCheckerTest {
         scenario.cluster.regions().put(region.toBuilder().flow(flow).build());
     }
 
-    /** What the region is merged into; {@code none} when it stays. */
+    /** Returns the region's merge target, or {@code none} if it is not merged. */
     private String target(long id) {
         List<Operator> found =
                 scenario.check().check(scenario.cluster.regions().get(id), Trail.SILENT);
@@ -60,7 +60,7 @@ class MergeCheckerTest {
         return new KeySpan(Bytes.utf8(start), Bytes.utf8(end));
     }
 
-    /** M1, M2. */
+    /** Cases M1 and M2. */
     @Test
     void aSmallRegionGoesIntoItsNeighbour() {
         assertEquals("none", target(1));
@@ -68,7 +68,7 @@ class MergeCheckerTest {
         assertEquals("r3 into r2", target(3));
     }
 
-    /** M3. */
+    /** Case M3. */
     @Test
     void aNeighbourMayBeTooLarge() {
         put(2, "a", "t", "1,4*,5", 574);
@@ -77,7 +77,7 @@ class MergeCheckerTest {
         assertEquals("none", target(3));
     }
 
-    /** M4, M5: store 5 holds both regions. */
+    /** Cases M4 and M5: store 5 holds both regions. */
     @ParameterizedTest
     @CsvSource({"1/removing, none", "1/gone, none", "5/removing, none"})
     void noPeerIsBroughtToAStoreThatIsLeft(String store, String done) {
@@ -85,14 +85,14 @@ class MergeCheckerTest {
         assertEquals(done, target(3));
     }
 
-    /** M6. */
+    /** Case M6. */
     @Test
     void regionsMayBeMergedInOneDirectionOnly() {
         scenario.with(Setting.ENABLE_ONE_WAY_MERGE, true);
         assertEquals("none", target(3));
     }
 
-    /** M7 to M9. */
+    /** Cases M7 to M9. */
     @Test
     void theSmallerNeighbourIsTakenUnlessThereIsABorder() {
         put(4, "x", "", "1,2,4*", 1);
@@ -105,7 +105,7 @@ class MergeCheckerTest {
         assertEquals("r3 into r2", target(3));
     }
 
-    /** M10, M11. */
+    /** Cases M10 and M11. */
     @Test
     void whatWasSplitStaysForAnHour() {
         put(4, "x", "", "1,2,4*", 1);
@@ -124,7 +124,7 @@ class MergeCheckerTest {
         assertEquals("r3 into r4", target(3));
     }
 
-    /** M13. */
+    /** Case M13. */
     @ParameterizedTest
     @CsvSource({"40, 110, none", "40, 111, r3 into r4", "54, 80, r3 into r4", "55, 20, none"})
     void aMergedRegionIsNotSplitIntoASmallPartAgain(long mib, long targetMib, String done) {

@@ -18,9 +18,11 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 
 /**
- * Prints what a full round over healthy regions costs the thread that also takes heartbeats.
+ * Prints the cost of a full patrol over healthy regions on the thread that also processes
+ * heartbeats.
  *
- * <p>Argument: the number of regions. They are on 100 stores in 5 zones and 50 hosts.
+ * <p>The argument is the number of regions. They are spread over 100 stores in 5 zones and 50
+ * hosts.
  */
 public final class PatrolBench {
     private static final int STORES = 100;
@@ -36,7 +38,7 @@ public final class PatrolBench {
         new PatrolBench(args.length > 0 ? Integer.parseInt(args[0]) : 1_000_000).run();
     }
 
-    /** 27 bytes, as TiKV encodes the start of a table's rows. */
+    /** Returns a 27-byte key, as TiKV encodes the start of a table's rows. */
     private static Bytes key(int number) {
         byte[] key = new byte[27];
         key[0] = 't';
@@ -116,7 +118,9 @@ public final class PatrolBench {
                         patrol.check().fits() - fits));
     }
 
-    /** Of this thread, so that a busy machine does not count. */
+    /**
+     * Returns this thread's CPU time, so that other load on the machine does not affect the result.
+     */
     private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }

@@ -40,7 +40,7 @@ class PatrolTest {
         }
     }
 
-    /** Lets so many patrol intervals pass; returns how many regions were looked at. */
+    /** Runs {@code count} patrol intervals and returns the number of regions checked. */
     private int ticks(Patrol patrol, int count) {
         return ticks(patrol, count, () -> false);
     }
@@ -55,7 +55,7 @@ class PatrolTest {
         return looked;
     }
 
-    /** R18. */
+    /** Case R18. */
     @ParameterizedTest
     @CsvSource({"10, 128", "1024000, 1000", "100000000, 8192"})
     void aRoundHasAThousandBatches(int regions, int batch) {
@@ -126,7 +126,7 @@ class PatrolTest {
     @ValueSource(booleans = {true, false})
     void regionsRepairedTogetherAreSpread(boolean ruled) {
         scenario.with(Setting.ENABLE_PLACEMENT_RULES, ruled).store("4").store("5");
-        // No limit does it by chance.
+        // Disable the store limit, so that it cannot be what spreads the peers.
         scenario.with(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0);
         put(1, 5, "1*,2");
         Operators operators = new Operators(cluster);

@@ -27,7 +27,7 @@ class RegionCheckTest {
         return new KeySpan(Bytes.utf8(start), Bytes.utf8(end));
     }
 
-    /** R15. */
+    /** Case R15. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -40,7 +40,7 @@ class RegionCheckTest {
         assertEquals(done, new Scenario("1 2 3").answer(peers));
     }
 
-    /** R16. */
+    /** Case R16. */
     @Test
     void aRegionIsSplitWhereLabelsEndAndThenWhereRulesDo() {
         Scenario scenario = new Scenario("1 2 3");
@@ -71,7 +71,7 @@ class RegionCheckTest {
         return operator.description() + " " + ((SplitRegion) operator.steps().get(0)).keys();
     }
 
-    /** R17. */
+    /** Case R17. */
     @Test
     void regionsThatLackMostVotersComeFirst() {
         Scenario scenario = new Scenario("1 2 3");
@@ -116,7 +116,7 @@ class RegionCheckTest {
         assertFalse(scenario.check().isPaused(Checker.RULE));
     }
 
-    /** For every region there is an answer to "why is nothing done?". */
+    /** Every region that gets no operator has a recorded reason. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -24,8 +24,8 @@ import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Regions with any peers, on stores of which one is dead and one is to be emptied: each has to end
- * with what the rules ask for, and then nothing may move any more.
+ * Generates regions with random peers in a cluster with one dead store and one store being removed.
+ * Every region must end up satisfying its rules, and then no peer may move.
  */
 @Tag("slow")
 class RepairPropertyTest {
@@ -33,7 +33,7 @@ class RepairPropertyTest {
     private static final String STORES =
             "1z1h1 2z1h2 3z1h3 4z2h4 5z2h5 6z2h6 7z3h7 8z3h8 9z3h9 10/tiflash 11/tiflash";
 
-    /** In intervals of the patrol; a round takes one. */
+    /** Measured in patrol intervals. A full scan takes one interval. */
     private static final int QUIET = 400;
 
     private static final int TOO_LONG = 20_000;
@@ -71,7 +71,7 @@ class RepairPropertyTest {
         Cluster cluster = scenario.cluster;
         Store removed = cluster.stores().get(1 + random.nextInt(9));
         removed.info(removed.info().in(NodeState.REMOVING));
-        // In another zone, so that each zone has two stores left.
+        // Pick the dead store from another zone, so that each zone keeps two stores.
         Store dead = cluster.stores().get(1 + (removed.id() + 2) % 9);
         dead.heartbeat(dead.stats(), cluster.now() - 3_600_000);
         for (int i = 0; i < REGIONS; i++) {
@@ -129,7 +129,10 @@ class RepairPropertyTest {
         return reasons;
     }
 
-    /** The first peer leads. One on the dead store never makes the region lose its quorum. */
+    /**
+     * Returns a random region whose first peer is the leader. A peer on the dead store never costs
+     * the region its quorum.
+     */
     private static Region anyRegion(SplittableRandom random, int number, int dead) {
         List<Integer> stores = new ArrayList<>(IntStream.rangeClosed(1, 11).boxed().toList());
         List<String> peers = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class ReplicaCheckerTest {
-    /** MAX: replicas asked for. */
+    /** The MAX column is the configured number of replicas. */
     private static final String CASES =
             """
             ID  | STORES               | MAX | REGION   | DONE
@@ -42,7 +42,7 @@ class ReplicaCheckerTest {
         assertEquals(done, scenario(stores).with(Setting.MAX_REPLICAS, max).answer(peers));
     }
 
-    /** R2. */
+    /** Case R2. */
     @Test
     void aStoreWithManySnapshotsIsSpared() {
         Scenario scenario = scenario("1:4 2:3 3:2 4:1").with(Setting.MAX_SNAPSHOT_COUNT, 2L);
@@ -71,7 +71,7 @@ class ReplicaCheckerTest {
         assertEquals("make-up-replica HIGH AL3 PL3", scenario.answer("1*,2"));
     }
 
-    /** R3. */
+    /** Case R3. */
     @Test
     void eachRepairCanBeSwitchedOff() {
         Scenario scenario = scenario("1 2 3 4").with(Setting.ENABLE_MAKE_UP_REPLICA, false);
@@ -80,7 +80,7 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.answer("1*,2,3,4"));
     }
 
-    /** R6. */
+    /** Case R6. */
     @Test
     void aStoreThatRejectsLeadersGetsNone() {
         Scenario scenario =
@@ -89,7 +89,7 @@ class ReplicaCheckerTest {
         assertEquals("replace-offline-replica HIGH TL1>3 AL4 PL4 RP1", scenario.answer("1*,2,3"));
     }
 
-    /** R10. */
+    /** Case R10. */
     @Test
     void aLostPeerStaysInItsZoneIfItCan() {
         Scenario scenario =
@@ -102,7 +102,7 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.answer("1*,3,4d"));
     }
 
-    /** R12. */
+    /** Case R12. */
     @Test
     void peersMoveApart() {
         Scenario scenario =
@@ -113,7 +113,7 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.answer("1*,2,7"));
     }
 
-    /** R13. */
+    /** Case R13. */
     @Test
     void aRegionWaitsForTheBestPlace() {
         Scenario scenario =

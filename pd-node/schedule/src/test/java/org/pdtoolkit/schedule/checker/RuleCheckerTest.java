@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 class RuleCheckerTest {
-    /** Steps without joint consensus; witnesses are allowed. The rule asks for three voters. */
+    /** Cases for a rule with three voters, with joint consensus disabled and witnesses enabled. */
     private static final String THREE_VOTERS =
             """
             ID  | STORES           | REGION             | DONE
@@ -72,7 +72,7 @@ class RuleCheckerTest {
         assertEquals(done, scenario(stores, rules).answer(peers));
     }
 
-    /** U15. */
+    /** Case U15. */
     @Test
     void peersMoveApart() {
         assertEquals(
@@ -80,7 +80,7 @@ class RuleCheckerTest {
                 scenario("1h1:9 2h1 3h2 4h3", "3 /host").answer("1*,2,3"));
     }
 
-    /** U23, U24: three stores of type t1 are wanted by both rules. */
+    /** Cases U23 and U24: both rules match the three stores of type t1. */
     @Test
     void aPeerMakesRoomWhereOnlyOtherRulesCanBeServed() {
         Scenario scenario = scenario("1t1 2t1 3t1 4", "3; 3 learner [t1]");
@@ -89,7 +89,9 @@ class RuleCheckerTest {
         assertEquals("add-rule-peer HIGH AL1", scenario.answer("2,3*,4"));
     }
 
-    /** U19: queries wait for TiFlash, no query waits for the store that goes away. */
+    /**
+     * Case U19: queries wait for the TiFlash replica, but not for the store that is being removed.
+     */
     @Test
     void aTiFlashReplicaComesBeforeAStoreThatIsLeft() {
         Scenario scenario =
@@ -99,7 +101,7 @@ class RuleCheckerTest {
         assertEquals("replace-rule-offline-peer HIGH AL5 PL5 RP2", scenario.answer("1*,2,3,4L"));
     }
 
-    /** U17, U18. */
+    /** Cases U17 and U18. */
     @Test
     void anOrphanTakesThePlaceOfALostPeer() {
         Scenario scenario =
@@ -118,14 +120,14 @@ class RuleCheckerTest {
         assertEquals("remove-orphan-peer RP3", scenario("1 2 3 4", "2").answer("1*,2,3"));
     }
 
-    /** One of two voters would be left alone with a dead one. */
+    /** Removing the healthy voter would leave two voters, one of them dead. */
     @Test
     void aHealthyVoterIsNeverRemovedWhileItIsNeeded() {
         Scenario scenario = scenario("1z1 2z1 3z1 9z3/down 5z2", "1 [z1]; 2 [z2+z3]");
         assertEquals("add-rule-peer HIGH AL5 PL5", scenario.answer("1*,2L,3,9d"));
     }
 
-    /** U20. */
+    /** Case U20. */
     @Test
     void aRegionWaitsForAStoreThatFits() {
         Scenario scenario = scenario("1 2", "3");
@@ -135,7 +137,7 @@ class RuleCheckerTest {
         assertFalse(scenario.check().waitsForStores(1));
     }
 
-    /** U21: whichever store leads, and whichever two of five stores are out of touch. */
+    /** Case U21, for every choice of leader and of two disconnected stores out of five. */
     @Test
     void surplusPeersOnStoresOutOfTouchGoFirst() {
         for (int leader = 1; leader <= 5; leader++) {

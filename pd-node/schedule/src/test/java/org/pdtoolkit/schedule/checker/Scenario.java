@@ -22,9 +22,10 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * A cluster in one line: {@code 1z1h1:4 2z2/down 3/tiflash} has store 1 in zone z1 and host h1 with
- * four regions, store 2 silent for 31 minutes, and a TiFlash store 3. Other states are {@code away}
- * (silent for a minute), {@code busy}, {@code removing} and {@code gone} (unknown to PD).
+ * Builds a test cluster from one line. {@code 1z1h1:4 2z2/down 3/tiflash} has store 1 in zone z1 on
+ * host h1 with four regions, store 2 without a heartbeat for 31 minutes, and TiFlash store 3. The
+ * other states are {@code away} (no heartbeat for a minute), {@code busy}, {@code removing} and
+ * {@code gone} (unknown to PD).
  */
 final class Scenario {
     private static final long MINUTE = 60_000;
@@ -37,7 +38,7 @@ final class Scenario {
     private long fillers = 1_000;
 
     Scenario(String stores) {
-        // Old enough for a store to have been silent for long.
+        // Start the clock late enough that a store's last heartbeat can lie far in the past.
         cluster.now(10 * 60 * MINUTE);
         for (String text : stores.split(" ", -1)) {
             store(text);
@@ -99,7 +100,7 @@ final class Scenario {
         return this;
     }
 
-    /** Puts these rules in the place of all others; see {@link RuleNotation}. */
+    /** Replaces all placement rules; see {@link RuleNotation}. */
     Scenario rules(String texts) {
         RuleChange change = cluster.rules().change().deleteBundles(group -> true);
         RuleNotation.of(texts).forEach(change::set);
@@ -112,7 +113,7 @@ final class Scenario {
         return this;
     }
 
-    /** Made at the first question, so that it sees when PD began. */
+    /** Returns the checker controller. It is created on first use, which sets PD's start time. */
     RegionCheck check() {
         if (check == null) {
             check = new RegionCheck(cluster, kind -> running.getOrDefault(kind, 0), store -> 0);
@@ -121,7 +122,8 @@ final class Scenario {
     }
 
     /**
-     * What is done for the region: {@code add-rule-peer HIGH AL3 PL3}; {@code none} for nothing.
+     * Returns the region's next operator, such as {@code add-rule-peer HIGH AL3 PL3}, or {@code
+     * none}.
      */
     String answer(Region region) {
         return text(check().check(region, (by, reason, regionId, storeId) -> {}));

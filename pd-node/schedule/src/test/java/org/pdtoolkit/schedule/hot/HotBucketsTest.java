@@ -20,8 +20,8 @@ class HotBucketsTest {
     private final HotBuckets buckets = new HotBuckets(() -> now);
 
     /**
-     * @param borders one letter each; {@code .} for no border at the end
-     * @param loads one letter a bucket: {@code h}ot or {@code c}old
+     * @param borders one letter per boundary; {@code .} for an unbounded end
+     * @param loads one letter per bucket: {@code h} for hot or {@code c} for cold
      */
     private void report(long regionId, String borders, String loads, int times) {
         List<Bytes> keys = new ArrayList<>();
@@ -39,7 +39,7 @@ class HotBucketsTest {
         return new Loads(bytes, 0, 0, 0);
     }
 
-    /** {@code 7[a,c)3}: of region 7, with degree 3. */
+    /** Formats the hot buckets. {@code 7[a,c)3} is a bucket of region 7 with hot degree 3. */
     private String hot() {
         return buckets.all(1).values().stream()
                 .flatMap(List::stream)

@@ -39,7 +39,9 @@ class HotPeersTest {
         return region;
     }
 
-    /** The leader reports after so many seconds that this much was written each second. */
+    /**
+     * Sends a region heartbeat that covers {@code seconds}, with the given write rates per second.
+     */
     private void wrote(Region region, long bytes, long keys, long queries, long seconds) {
         cluster.now(cluster.now() + seconds * 1_000);
         RegionFlow flow =
@@ -65,7 +67,10 @@ class HotPeersTest {
         wrote(region, bytes, 0, 0, 60);
     }
 
-    /** A store reports after ten seconds how much was read each second: region to bytes. */
+    /**
+     * Sends a store heartbeat that covers ten seconds, with the bytes read per second keyed by
+     * region id.
+     */
     private void read(long storeId, Map<Long, Long> bytes) {
         cluster.now(cluster.now() + 10_000);
         List<PeerReads> reads = new ArrayList<>();
@@ -126,7 +131,7 @@ class HotPeersTest {
         assertEquals("- - - -", degrees(Traffic.WRITE, 1));
     }
 
-    /** H6. */
+    /** Case H6. */
     @Test
     void halfAMinuteOfReadsIsHotForOthersAndThreeMinutesForTheHotScheduler() {
         put(1, "{1*,2,3}");

@@ -26,7 +26,7 @@ import org.pdtoolkit.schedule.store.Priority;
 class BalanceHotRegionTest {
     private static final double MIB = 1 << 20;
 
-    /** Hot for reads and writes. */
+    /** How long the workload must run before its regions are hot for both reads and writes. */
     private static final long WARM_UP_SECONDS = 360;
 
     private final Crowd crowd = new Crowd();
@@ -46,8 +46,8 @@ class BalanceHotRegionTest {
     }
 
     /**
-     * @param rates MiB a second, and as many keys as there are bytes in so many MiB: {@code 15/15
-     *     20/14}; one number for both if they are equal
+     * @param rates each store's byte and key rates in units of 2^20 per second, such as {@code
+     *     15/15 20/14}; a single number sets both
      */
     private void stores(boolean written, String rates) {
         long id = 0;
@@ -79,7 +79,10 @@ class BalanceHotRegionTest {
         load.run(seconds, () -> {});
     }
 
-    /** {@code r6 AL5 …} for each operator; {@code none} when there is none. */
+    /**
+     * Formats each operator like {@code r6 AL5 …}, or returns {@code none} if there are no
+     * operators.
+     */
     private static String text(List<Operator> operators) {
         return operators.isEmpty()
                 ? "none"
@@ -92,7 +95,7 @@ class BalanceHotRegionTest {
         return text(scheduler.round(kind, Trail.SILENT));
     }
 
-    /** H4. */
+    /** Case H4. */
     @Test
     void whereOneMoveHelpsInOneDimensionOnlyTwoOppositeOnesAreTried() {
         stores(true, "15/15 20/14 15/15 15/15 10/16");

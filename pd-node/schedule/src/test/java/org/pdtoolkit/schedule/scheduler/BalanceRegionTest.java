@@ -37,7 +37,7 @@ class BalanceRegionTest {
         return new BalanceRegion(crowd.cluster, crowd.operators, Map.of());
     }
 
-    /** From which store to which one, as the operator's brief says it. */
+    /** Returns the source and target store of the move, taken from the operator's brief. */
     private static String move(Crowd crowd) {
         List<Operator> found = crowd.rounds(scheduler(crowd));
         return found.isEmpty()
@@ -72,7 +72,7 @@ class BalanceRegionTest {
         assertEquals(expected, move(crowd), id);
     }
 
-    /** It is larger than what the two stores differ by. */
+    /** The region is larger than the difference between the two stores. */
     @Test
     void aRegionThatWouldOnlyTurnTheTablesStays() {
         Crowd crowd = crowd("0 8");
@@ -82,7 +82,10 @@ class BalanceRegionTest {
         assertEquals(2, crowd.rounds(scheduler(crowd)).get(0).regionId());
     }
 
-    /** Store 1 has been emptied, or filled, to what store 2 holds; its average does not show it. */
+    /**
+     * Store 1 has just been drained or filled to the level of store 2, which its moving average
+     * does not reflect yet.
+     */
     @ParameterizedTest
     @ValueSource(longs = {600, 1_000})
     void spaceThatHasJustChangedMovesNoMore(long freeGibBefore) {
@@ -99,7 +102,7 @@ class BalanceRegionTest {
         crowd.store(storeId).heartbeat(stats, crowd.cluster.now());
     }
 
-    /** By chance alone it would be every second one. */
+    /** A purely random pick would move a small region half of the time. */
     @Test
     void smallRegionsAreMovedSeldom() {
         Crowd crowd = crowd("100 0").lead(1, 100, 2);
@@ -111,7 +114,7 @@ class BalanceRegionTest {
         assertTrue(small > 0 && small < 100, small + " of 300");
     }
 
-    /** The average is 9.99 MiB, so 10 regions are 99 MiB and not 90. */
+    /** The average region size is 9.99 MiB, so a tolerance of 10 regions is 99 MiB, not 90. */
     @Test
     void theToleranceIsOfRegionsOfTheExactAverageSize() {
         Crowd crowd = crowd("100 99").lead(2, 1, 8).set(Setting.TOLERANT_SIZE_RATIO, 10.0);
@@ -178,7 +181,7 @@ class BalanceRegionTest {
             """)
     void emptyRegionsMoveOnlyInANewCluster_Gf(int others, String expected) {
         Crowd crowd = crowd("0 0");
-        // Their size makes the first store the fuller one in both cases.
+        // The size of these regions makes store 1 the fuller store in both cases.
         for (int i = 0; i < 60; i++) {
             crowd.put(Fixture.region(i + 1, "a" + (100 + i), "a" + (101 + i), "{1*}"), 1);
         }
@@ -198,13 +201,13 @@ class BalanceRegionTest {
             """)
     void whatIsOnItsWayCountsFiveTimesOnBothSides_Gg(int first, String expected) {
         Crowd crowd = crowd("0 0").lead(1, first, 96).lead(2, 95, 96);
-        // In the first version of the formula a score is the size, as long as there is room.
+        // With score formula v1, the score equals the size as long as the store has enough space.
         crowd.set(Setting.REGION_SCORE_FORMULA_VERSION, "");
         crowd.set(Setting.TOLERANT_SIZE_RATIO, 1.0);
         Region moving = crowd.put(Fixture.region(1, "a", "b", "{2*}"), 96);
         crowd.operators.add(
                 Orders.movePeer(crowd.cluster, moving, "test", 2, Peer.voter(0, 1), Kind.REGION));
-        // Its region counts for the second store, as one of the 95.
+        // The operator's region already counts as one of the 95 on store 2.
         crowd.cluster.regions().remove(100_000 + first + 95);
         assertEquals(expected, move(crowd));
     }

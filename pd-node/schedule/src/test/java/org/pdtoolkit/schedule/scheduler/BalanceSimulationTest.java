@@ -24,8 +24,8 @@ import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Ten stores with 2,000 regions, which do at once what they are told. Balance has to be reached
- * without a detour, and then nothing moves any more. What it cost is printed.
+ * Simulates ten stores with 2,000 regions that execute commands immediately. The cluster must reach
+ * balance without unnecessary moves and then stay stable. Prints the cost of each run.
  */
 @Tag("slow")
 class BalanceSimulationTest {
@@ -36,7 +36,7 @@ class BalanceSimulationTest {
 
     private static final long HEARTBEAT_MILLIS = 10_000;
 
-    /** Without an operator for so long, all is balanced. */
+    /** The cluster counts as balanced after this time without an operator. */
     private static final long QUIET_MILLIS = 60_000;
 
     private static final long TOO_LONG_MILLIS = 600_000;
@@ -73,7 +73,7 @@ class BalanceSimulationTest {
         began = cluster.now();
     }
 
-    /** Peers go round the stores; the first of each region leads. */
+    /** Assigns peers to stores round-robin. The first peer of each region is its leader. */
     private void fill() {
         for (int i = 0; i < REGIONS; i++) {
             int first = i % STORES;
@@ -112,7 +112,7 @@ class BalanceSimulationTest {
         }
     }
 
-    /** Runs until all is quiet. */
+    /** Runs until the schedulers stop creating operators. */
     private void settle(String name) {
         long lastCommand = cluster.now();
         int seen = 0;
@@ -151,7 +151,7 @@ class BalanceSimulationTest {
                 cluster.stores().all().stream().mapToDouble(load).max().orElse(0));
     }
 
-    /** No two stores are further apart than balancing tolerates. */
+    /** Asserts that no two stores differ by more than the tolerance. */
     private void assertEven(ToDoubleFunction<Store> load, double tolerated) {
         double least = cluster.stores().all().stream().mapToDouble(load).min().orElse(0);
         double most = cluster.stores().all().stream().mapToDouble(load).max().orElse(0);

@@ -18,20 +18,22 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * A cluster whose stores hold so many regions. Those that only fill it have one peer each and keys
- * from {@code ~} on, so that other regions can be put before them.
+ * A test cluster with a given number of regions per store. Filler regions have one peer each and
+ * keys starting at {@code ~}, so that tests can add other regions before them.
  */
 final class Crowd {
     private static final long GIB = 1L << 30;
 
-    /** A round that finds nothing proves little: it picks by chance. */
+    /** The number of rounds to try. Schedulers pick at random, so one empty round proves little. */
     private static final int ROUNDS = 50;
 
     final Cluster cluster = Fixture.cluster();
     final Operators operators = new Operators(cluster);
     private int regions;
 
-    /** Stores from 1 on, each leading so many regions of a size. */
+    /**
+     * Adds stores with ids from 1, each leading the given number of regions of size {@code mib}.
+     */
     Crowd leading(long mib, int... counts) {
         for (int i = 0; i < counts.length; i++) {
             long id = i + 1;
@@ -72,7 +74,7 @@ final class Crowd {
         return cluster.stores().get(id);
     }
 
-    /** Makes a store report this state: up, busy, disconnected, down or Removing. */
+    /** Puts a store into a state: up, busy, disconnected, down or Removing. */
     void state(long id, String state) {
         Store store = store(id);
         switch (state) {
@@ -90,7 +92,10 @@ final class Crowd {
                 0);
     }
 
-    /** The steps of the first operator that a scheduler finds; {@code none} when there is none. */
+    /**
+     * Returns the steps of the scheduler's first operator, or {@code none} if it creates no
+     * operator.
+     */
     String first(Scheduler scheduler) {
         List<Operator> found = rounds(scheduler);
         return found.isEmpty() ? "none" : StepNotation.of(found.get(0));

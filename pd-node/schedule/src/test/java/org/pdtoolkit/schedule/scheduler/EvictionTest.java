@@ -184,7 +184,10 @@ class EvictionTest {
         assertEquals(expected.equals("none"), takes, "may store 1 get leaders?");
     }
 
-    /** Each store's latency, with + while it rises, and - while the store does less. */
+    /**
+     * Sets each store's latency from {@code trends}, where + marks rising latency and - marks
+     * falling throughput.
+     */
     private static void trends(Crowd crowd, String trends) {
         long id = 0;
         for (String text : trends.split(" ")) {

@@ -19,7 +19,7 @@ class HotConfigTest {
     private final BalanceHotRegion scheduler =
             new BalanceHotRegion(crowd.cluster, crowd.operators, Map.of());
 
-    /** A word that holds a comma is a list, as the shell of PD sends it. */
+    /** Parses a value. A string with a comma becomes a list, as pd-ctl sends it. */
     private static Object value(String text) {
         if (text.contains(",")) {
             return List.of(text.split(",", -1));
@@ -152,7 +152,9 @@ class HotConfigTest {
                 refused.getMessage());
     }
 
-    /** What an old PD has stored says nothing of later settings: it works on as it did. */
+    /**
+     * A configuration persisted by an old PD lacks the newer settings and keeps its old behavior.
+     */
     @Test
     void anOldConfigurationKeepsItsWays() {
         Map<String, Object> old = new HashMap<>(Map.of("min-hot-byte-rate", 100L));

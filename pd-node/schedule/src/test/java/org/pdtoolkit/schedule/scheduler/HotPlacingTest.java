@@ -20,9 +20,9 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 
-/** The schedulers that put hot regions where people, or chance, want them. */
+/** Tests grant-hot-region and shuffle-hot-region. */
 class HotPlacingTest {
-    /** Until what is read and written for so long counts as hot. */
+    /** How long the workload must run before its regions count as hot. */
     private static final int WARM_UP_SECONDS = 360;
 
     private static final int REGIONS = 4;

@@ -21,8 +21,8 @@ import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
 
 /**
- * Eight stores with 400 regions, which do at once what they are told. The hot region scheduler runs
- * alone. What it cost is printed.
+ * Simulates eight stores with 400 regions that execute commands immediately, with only the hot
+ * region scheduler running. Prints the cost of each run.
  */
 @Tag("slow")
 class HotSimulationTest {
@@ -76,7 +76,7 @@ class HotSimulationTest {
         return new Loads(mib * MIB, mib * 10_000, mib * 1_000, mib * 10);
     }
 
-    /** How much more than the average the fullest store has. */
+    /** Returns how far the most loaded store exceeds the average load. */
     private static double excess(LongToDoubleFunction load) {
         double[] all = LongStream.rangeClosed(1, STORES).mapToDouble(load).toArray();
         double average = DoubleStream.of(all).average().orElseThrow();
@@ -106,7 +106,8 @@ class HotSimulationTest {
     @Test
     void skewedLoadBecomesEvenAndThenNothingMoves() {
         for (long id = 1; id <= REGIONS; id++) {
-            // The first two stores lead what is read most, and hold what is written most.
+            // The first two stores lead the hottest read regions and hold the hottest write
+            // regions.
             long leader = (id - 1) % STORES + 1;
             load.reads.put(id, loads(leader <= 2 ? 4 : 1));
             load.writes.put(id, loads(leader <= 2 ? 2 : 0.5));
@@ -129,7 +130,7 @@ class HotSimulationTest {
         SplittableRandom chance = new SplittableRandom(7);
         int busy = 0;
         for (int i = 0; i < 60; i++) {
-            // What one store leads is read four times as much for some minutes, then another's.
+            // Every few minutes, a different store's leaders get four times the read load.
             for (long id = 1; id <= REGIONS; id++) {
                 load.reads.put(id, loads((id - 1) % STORES == busy ? 4 : 1));
             }

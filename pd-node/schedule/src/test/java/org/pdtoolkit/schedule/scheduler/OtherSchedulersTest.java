@@ -24,7 +24,7 @@ import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 
-/** The schedulers that test a cluster, those that follow labels, and that of one key range. */
+/** Tests the shuffle, random-merge, label and scatter-range schedulers. */
 class OtherSchedulersTest {
     private final Crowd crowd = new Crowd();
 

@@ -171,7 +171,7 @@ class ScatterTest {
         cluster.regions().put(Fixture.region(1, "{1*,2,3}"));
         Operators operators = new Operators(cluster);
         Scatter onIt = new Scatter(cluster, operators, toCheck::add);
-        // The first region of a group stays where it is, the next one needs new peers.
+        // The first region of a group stays in place; the second needs new peers.
         onIt.scatter(Fixture.region(2, "{1*,2,3}"), "g", false);
         ScatterRequest request = new ScatterRequest(cluster, onIt, List.of(1L), "g", 0, false);
         assertFalse(request.work());
@@ -292,7 +292,7 @@ class ScatterTest {
         assertEquals(List.of("TL1>2", "TL1>3"), found, "leaders only");
     }
 
-    /** A row of table 5. */
+    /** Returns the key of a row in table 5. */
     private static Bytes tableKey(int row) {
         Bytes table = Bytes.utf8("t").concat(Bytes.ofLong(5 ^ Long.MIN_VALUE));
         return EncodedKey.encode(table.concat(Bytes.utf8(String.format("_r%04d", row))));

@@ -33,7 +33,7 @@ class SchedulersTest {
     private final Crowd crowd = new Crowd();
     private final Schedulers schedulers = new Schedulers(crowd.cluster, crowd.operators);
 
-    /** What is on disk. */
+    /** The persisted state. */
     private List<Entry> list = List.of();
 
     private final Map<String, Map<String, Object>> configs = new HashMap<>();
@@ -43,7 +43,7 @@ class SchedulersTest {
         schedulers.follow(list, configs);
     }
 
-    /** Writes a change and lets memory follow, as the server does. */
+    /** Persists a change and then applies it, as the server does. */
     private String store(Changes changes) {
         list = changes.list();
         changes.configs().forEach(this::store);
@@ -187,7 +187,7 @@ class SchedulersTest {
                 .count();
     }
 
-    /** Store 1 leads most, store 2 a few. */
+    /** Starts with most leaders on store 1 and a few on store 2. */
     private void startUneven() {
         start(0, 0, 0);
         for (int i = 10; i < 90; i++) {

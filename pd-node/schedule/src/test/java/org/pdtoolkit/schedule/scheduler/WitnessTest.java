@@ -22,7 +22,7 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 import org.pdtoolkit.schedule.scheduler.Schedulers.Entry;
 import org.pdtoolkit.schedule.store.Priority;
 
-/** The schedulers for peers that vote but hold no data. */
+/** Tests the schedulers for witnesses, which vote but hold no data. */
 class WitnessTest {
     private static final int REGIONS = 60;
 

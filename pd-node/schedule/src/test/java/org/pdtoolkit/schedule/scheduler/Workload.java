@@ -16,20 +16,20 @@ import org.pdtoolkit.schedule.store.StoreReads.PeerReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * What clients read from and write to regions, as the stores report it: each store every ten
- * seconds, each region every minute. Loads go where the peers go.
+ * Simulates client reads and writes, reported through store heartbeats every ten seconds and region
+ * heartbeats every minute. The load follows the peers when they move.
  */
 final class Workload {
     private static final int STORE_SECONDS = 10;
     private static final int REGION_SECONDS = 60;
     private static final long GIB = 1L << 30;
 
-    /** Rates a second by the ids of regions. */
+    /** The rates per second, keyed by region id. */
     final Map<Long, Loads> reads = new TreeMap<>();
 
     final Map<Long, Loads> writes = new TreeMap<>();
 
-    /** What a store reports whatever its regions do. */
+    /** Fixed rates that a store reports regardless of its regions' load. */
     final Map<Long, Loads> fixedReads = new HashMap<>();
 
     final Map<Long, Loads> fixedWrites = new HashMap<>();
@@ -41,7 +41,7 @@ final class Workload {
         this.cluster = cluster;
     }
 
-    /** Lets time pass; {@code eachSecond} is called in between. */
+    /** Advances the clock and calls {@code eachSecond} once per simulated second. */
     void run(long howLong, Runnable eachSecond) {
         for (long until = seconds + howLong; seconds < until; ) {
             seconds++;
@@ -79,7 +79,7 @@ final class Workload {
         cluster.hot().regionReported(report);
     }
 
-    /** What the peers of a store read and write. */
+    /** Returns the total read or write load of a store's peers. */
     Loads on(long storeId, boolean written) {
         Loads sum = Loads.NONE;
         for (Map.Entry<Long, Loads> entry : (written ? writes : reads).entrySet()) {
@@ -91,7 +91,7 @@ final class Workload {
         return sum;
     }
 
-    /** Queries that write are answered by leaders. */
+    /** Returns the store's write query rate. Only leaders serve write queries. */
     private double writtenQueries(long storeId) {
         double sum = 0;
         for (Map.Entry<Long, Loads> entry : writes.entrySet()) {
