@@ -1,13 +1,13 @@
 package org.pdtoolkit.kv;
 
 /**
- * Something is wrong at a member, and the whole cluster heeds it.
+ * An alarm raised for one member, which affects the whole cluster.
  *
- * @param automatic raised by that member itself because its store is full; it goes away by itself
- *     when there is space again. An alarm set by hand stays until it is removed by hand
+ * @param automatic whether the member raised the alarm itself because its store is full. Such an
+ *     alarm clears itself when there is space again; a manual alarm stays until it is deactivated
  */
 public record Alarm(long memberId, Type type, boolean automatic) {
-    /** Numbers are part of the log and record format, and etcd's. */
+    /** Alarm type. The ids match etcd's and are part of the log and record formats. */
     public enum Type {
         NOSPACE(1),
         CORRUPT(2);

@@ -4,25 +4,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Alarms of the cluster. Thread: any; never blocks. Futures complete like those of {@link
- * ReplicatedKv}.
+ * Lists, activates and deactivates alarms. Thread: any; never blocks. Futures complete like those
+ * of {@link ReplicatedKv}.
  */
 public interface AlarmControl {
-    /** The same in the name of a client. */
+    /** Returns a view that makes requests on behalf of {@code client}. */
     AlarmControl as(Identity client);
 
-    /** What this member has applied, by type and member. */
+    /** Returns the alarms in the locally applied state, sorted by type and member. */
     List<Alarm> local();
 
-    /** Linearizable. */
+    /** Returns the alarms, using a linearizable read. */
     CompletableFuture<List<Alarm>> current();
 
-    /** Revision of the keys, for answers about local or current alarms. */
+    /** Returns the current store revision, for response headers. */
     long storeRevision();
 
-    /** Sets an alarm by hand; nothing new if it is set. Answers it. */
+    /** Activates a manual alarm, unless it is already active. Returns the alarm. */
     CompletableFuture<List<Alarm>> activate(long memberId, Alarm.Type type);
 
-    /** Removes an alarm. Answers it, or nothing if it was not set. */
+    /** Deactivates an alarm. Returns the alarm, or an empty list if it was not active. */
     CompletableFuture<List<Alarm>> deactivate(long memberId, Alarm.Type type);
 }

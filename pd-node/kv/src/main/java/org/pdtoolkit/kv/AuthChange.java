@@ -1,11 +1,11 @@
 package org.pdtoolkit.kv;
 
 /**
- * A change of users, roles and permissions. Each is checked when it is applied; the errors are of
- * {@link KvError}, in etcd's order.
+ * A change to users, roles or permissions. Each change is validated when it is applied, and fails
+ * with the {@link KvError}s listed below, checked in the same order as in etcd.
  */
 public sealed interface AuthChange {
-    /** Tag for exhaustive switches; numbers are part of the log format. */
+    /** Tag for exhaustive switches. The ids are part of the log format. */
     enum Kind {
         ENABLE(1),
         DISABLE(2),
@@ -33,7 +33,7 @@ public sealed interface AuthChange {
 
     Kind kind();
 
-    /** Fails with ROOT_USER_MISSING, ROOT_ROLE_MISSING. */
+    /** Enables authentication. Fails with ROOT_USER_MISSING or ROOT_ROLE_MISSING. */
     record Enable() implements AuthChange {
         @Override
         public Kind kind() {
@@ -49,11 +49,12 @@ public sealed interface AuthChange {
     }
 
     /**
-     * Makes a token known to every member. Changes nothing that is stored. Fails with
-     * AUTH_NOT_ENABLED, AUTH_OLD_REVISION.
+     * Replicates a new auth token to every member, without changing persisted state. Fails with
+     * AUTH_NOT_ENABLED or AUTH_OLD_REVISION.
      *
-     * @param checkedRevision auth revision whose password was checked
-     * @param tokenPrefix random start of the token; the log index of the login completes it
+     * @param checkedRevision the auth revision at which the password was verified
+     * @param tokenPrefix the random part of the token, to which the log index of the login is
+     *     appended
      */
     record Login(String user, long checkedRevision, String tokenPrefix) implements AuthChange {
         @Override
@@ -63,9 +64,9 @@ public sealed interface AuthChange {
     }
 
     /**
-     * Fails with USER_EMPTY, USER_EXISTS.
+     * Adds a user. Fails with USER_EMPTY or USER_EXISTS.
      *
-     * @param passwordHash as bcrypt writes it
+     * @param passwordHash the bcrypt hash of the password
      */
     record UserAdd(String user, String passwordHash, boolean noPassword) implements AuthChange {
         @Override
@@ -74,7 +75,7 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with INVALID_AUTH_MANAGEMENT, USER_NOT_FOUND. */
+    /** Deletes a user. Fails with INVALID_AUTH_MANAGEMENT or USER_NOT_FOUND. */
     record UserDelete(String user) implements AuthChange {
         @Override
         public Kind kind() {
@@ -82,7 +83,7 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with USER_NOT_FOUND. A user without password stays so. */
+    /** Changes a password. Fails with USER_NOT_FOUND. A no-password user stays without one. */
     record UserPassword(String user, String passwordHash) implements AuthChange {
         @Override
         public Kind kind() {
@@ -90,7 +91,7 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with USER_NOT_FOUND, ROLE_NOT_FOUND. */
+    /** Grants a role to a user. Fails with USER_NOT_FOUND or ROLE_NOT_FOUND. */
     record UserGrantRole(String user, String role) implements AuthChange {
         @Override
         public Kind kind() {
@@ -98,7 +99,10 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with INVALID_AUTH_MANAGEMENT, USER_NOT_FOUND, ROLE_NOT_GRANTED. */
+    /**
+     * Revokes a user's role. Fails with INVALID_AUTH_MANAGEMENT, USER_NOT_FOUND or
+     * ROLE_NOT_GRANTED.
+     */
     record UserRevokeRole(String user, String role) implements AuthChange {
         @Override
         public Kind kind() {
@@ -106,7 +110,7 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with ROLE_EMPTY, ROLE_EXISTS. */
+    /** Adds a role. Fails with ROLE_EMPTY or ROLE_EXISTS. */
     record RoleAdd(String role) implements AuthChange {
         @Override
         public Kind kind() {
@@ -114,7 +118,10 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Takes it from all users too. Fails with INVALID_AUTH_MANAGEMENT, ROLE_NOT_FOUND. */
+    /**
+     * Deletes a role and revokes it from all users. Fails with INVALID_AUTH_MANAGEMENT or
+     * ROLE_NOT_FOUND.
+     */
     record RoleDelete(String role) implements AuthChange {
         @Override
         public Kind kind() {
@@ -122,7 +129,10 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with INVALID_AUTH_MANAGEMENT (empty or inverted range), ROLE_NOT_FOUND. */
+    /**
+     * Grants a permission to a role. Fails with INVALID_AUTH_MANAGEMENT (empty or inverted range)
+     * or ROLE_NOT_FOUND.
+     */
     record RoleGrant(String role, Permission permission) implements AuthChange {
         @Override
         public Kind kind() {
@@ -130,7 +140,10 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Fails with ROLE_NOT_FOUND, PERMISSION_NOT_GRANTED (no grant of exactly this range). */
+    /**
+     * Revokes a role's permission. Fails with ROLE_NOT_FOUND, or PERMISSION_NOT_GRANTED if no
+     * permission has exactly this range.
+     */
     record RoleRevoke(String role, KeyRange range) implements AuthChange {
         @Override
         public Kind kind() {

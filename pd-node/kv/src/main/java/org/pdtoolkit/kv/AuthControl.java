@@ -3,29 +3,33 @@ package org.pdtoolkit.kv;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Users, roles and permissions of the cluster. Thread: any; never blocks. Futures complete like
+ * Reads and changes users, roles and permissions. Thread: any; never blocks. Futures complete like
  * those of {@link ReplicatedKv}.
  */
 public interface AuthControl {
-    /** The same in the name of a client, for {@link #change}. */
+    /** Returns a view that calls {@link #change} on behalf of {@code client}. */
     AuthControl as(Identity client);
 
-    /** What this member has applied. */
+    /** Returns the locally applied auth state. */
     AuthView local();
 
-    /** Linearizable. */
+    /** Returns the auth state, using a linearizable read. */
     CompletableFuture<AuthView> current();
 
-    /** Revision of the keys, for answers about a local or current view. */
+    /** Returns the current store revision, for response headers. */
     long storeRevision();
 
-    /** Only a root may, while enabled; a login is free. */
+    /**
+     * Applies a change. While auth is enabled, every change except a login requires the root role.
+     */
     CompletableFuture<Changed> change(AuthChange change);
 
     /**
-     * @param storeRevision of the keys; not moved by the change
-     * @param authRevision after the change
-     * @param token of a {@link AuthChange.Login}, else empty
+     * Result of an auth change.
+     *
+     * @param storeRevision the store revision, which the change does not advance
+     * @param authRevision the auth revision after the change
+     * @param token the token for an {@link AuthChange.Login}, otherwise empty
      */
     record Changed(long storeRevision, long authRevision, String token) {}
 }

@@ -1,6 +1,6 @@
 package org.pdtoolkit.kv;
 
-/** Hears of users and logins, in the order of the log. Thread: apply; must not block. */
+/** Receives auth changes and logins in log order. Thread: apply; must not block. */
 public interface AuthListener {
     AuthListener NONE =
             new AuthListener() {
@@ -11,9 +11,9 @@ public interface AuthListener {
                 public void onReplaced() {}
             };
 
-    /** A change was applied. */
+    /** Called after a change was applied. */
     void onChanged(AuthChange change, AuthControl.Changed changed);
 
-    /** A snapshot took the place of everything; there may have been any changes. */
+    /** Called after a snapshot replaced the auth state, which may have changed in any way. */
     void onReplaced();
 }

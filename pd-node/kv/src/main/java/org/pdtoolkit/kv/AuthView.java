@@ -3,31 +3,36 @@ package org.pdtoolkit.kv;
 import java.util.List;
 import java.util.Optional;
 
-/** Users, roles and permissions at one moment. Immutable; thread: any. */
+/** An immutable snapshot of users, roles and permissions. Thread: any. */
 public interface AuthView {
-    /** The user that must exist, and the role that passes every check. */
+    /** Name of the user that auth requires, and of the role that passes every permission check. */
     String ROOT = "root";
 
     boolean enabled();
 
-    /** Starts at 1; up by 1 with every change of users, roles, permissions, and when disabled. */
+    /**
+     * Returns the auth revision. It starts at 1 and is incremented by every change to users, roles
+     * or permissions, and when auth is disabled.
+     */
     long revision();
 
-    /** Names in order. */
+    /** Returns the user names, sorted. */
     List<String> users();
 
-    /** Names in order. */
+    /** Returns the role names, sorted. */
     List<String> roles();
 
     Optional<User> user(String name);
 
-    /** Permissions of a role in key order; the role {@link #ROOT} may do everything. */
+    /** Returns a role's permissions in key order. The {@link #ROOT} role has access to all keys. */
     Optional<List<Permission>> role(String name);
 
     /**
-     * @param passwordHash as bcrypt writes it; empty if there is none
-     * @param roles in order
-     * @param noPassword logs in by certificate only
+     * A user account.
+     *
+     * @param passwordHash the bcrypt hash, or empty if there is no password
+     * @param roles the role names, sorted
+     * @param noPassword whether the user can authenticate only with a client certificate
      */
     record User(String name, String passwordHash, List<String> roles, boolean noPassword) {
         public User {
@@ -36,14 +41,14 @@ public interface AuthView {
     }
 
     /**
-     * Refuses everybody but a root, while enabled.
+     * Checks that the caller has the root role, if auth is enabled.
      *
      * @throws KvException USER_EMPTY, PERMISSION_DENIED
      */
     void requireRoot(Caller caller);
 
     /**
-     * Refuses a caller that did not log in, while enabled.
+     * Checks that the caller is authenticated, if auth is enabled.
      *
      * @throws KvException USER_EMPTY
      */

@@ -1,12 +1,12 @@
 package org.pdtoolkit.kv;
 
 /**
- * The client in whose name a request is made, as it goes through the log. Requests of this program
- * itself have none, and are never checked.
+ * The client that made a request, as recorded in the Raft log. Internal requests have no caller and
+ * skip permission checks.
  *
- * @param user empty for a client that did not log in
- * @param authRevision {@link AuthView#revision} when the client was recognised; an older one is
- *     refused when the request is applied. 0 for a client that did not log in
+ * @param user the user name; empty for an unauthenticated client
+ * @param authRevision the {@link AuthView#revision} at authentication, or 0 for an unauthenticated
+ *     client. The request is rejected if this is outdated when it is applied
  */
 public record Caller(String user, long authRevision) {
     public static final Caller ANONYMOUS = new Caller("", 0);

@@ -3,8 +3,8 @@ package org.pdtoolkit.kv;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * One condition of a transaction. A missing key counts as version, create, mod and lease 0; a VALUE
- * comparison on a missing key is false. Over a range it must hold for every key in it.
+ * One condition of a transaction. For a missing key, the version, create revision, mod revision and
+ * lease are 0, and a VALUE comparison is false. For a range, the condition must hold for every key.
  *
  * @param number the right-hand side unless the target is VALUE
  * @param value the right-hand side if the target is VALUE

@@ -7,50 +7,50 @@ import java.util.function.LongConsumer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The replicated store with everything that etcd's clients may ask of it.
+ * Extends the replicated store with the remaining operations of the etcd client API.
  *
- * <p>Unlike through {@link ReplicatedKv} alone, a write waits for a leader: it fails with NO_LEADER
- * never, and with NOT_PROPOSED when none came before the time was over.
+ * <p>Unlike with plain {@link ReplicatedKv}, a write waits for a leader. It never fails with
+ * NO_LEADER, and fails with NOT_PROPOSED if no leader is elected before the timeout.
  */
 public interface EtcdKv extends ReplicatedKv {
     /**
-     * The same store in the name of a client: what the client may not do, or there is no space for,
-     * is refused. The errors of every call then include USER_EMPTY, INVALID_AUTH_TOKEN,
-     * AUTH_OLD_REVISION, PERMISSION_DENIED and NO_SPACE; a watch is refused by throwing.
+     * Returns a view that makes requests on behalf of {@code client}, with permission and quota
+     * checks. Every call may then also fail with USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION,
+     * PERMISSION_DENIED or NO_SPACE; {@link #watch} throws these errors directly.
      */
     EtcdKv as(Identity client);
 
     /**
-     * Refuses a range that the client may not watch; {@link #watch} refuses it too. Nobody asks
-     * again while the watch is open.
+     * Checks that the client may watch the range, as {@link #watch} does. The permission is not
+     * rechecked while a watch is open.
      *
      * @throws KvException USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, PERMISSION_DENIED
      */
     void requireWatch(KeyRange range);
 
     /**
-     * Completes on the apply thread once everything committed before this call is applied here, so
-     * that a local read is linearizable. Fails with TIMEOUT.
+     * Completes on the apply thread once all entries committed before this call are applied
+     * locally, so that a local read is linearizable. Fails with TIMEOUT.
      */
     CompletableFuture<Void> barrier();
 
-    /** Newest revision of the local, applied state. */
+    /** Returns the current revision of the locally applied state. */
     long revision();
 
     /**
-     * Forgets the history below {@code revision}.
+     * Compacts the history below {@code revision}.
      *
-     * @param physical whether to wait until the old records are deleted here
-     * @return the newest revision; fails with COMPACTED, FUTURE_REVISION
+     * @param physical whether to wait until this member has deleted the old records
+     * @return the current revision; fails with COMPACTED or FUTURE_REVISION
      */
     CompletableFuture<Long> compact(long revision, boolean physical);
 
     /**
-     * How a lease stands.
+     * The status of a lease.
      *
-     * @param ttl whole seconds left; -1 if there is no such lease
-     * @param grantedTtl seconds; 0 if there is no such lease
-     * @param keys keys that hang on it, empty unless asked for
+     * @param ttl remaining TTL in whole seconds, or -1 if the lease does not exist
+     * @param grantedTtl granted TTL in seconds, or 0 if the lease does not exist
+     * @param keys the attached keys; empty unless requested
      */
     record LeaseStatus(long id, long ttl, long grantedTtl, List<Bytes> keys) {
         public LeaseStatus {
@@ -58,17 +58,17 @@ public interface EtcdKv extends ReplicatedKv {
         }
     }
 
-    /** Looks at a lease's clock, which only the leader has: fails with NOT_LEADER elsewhere. */
+    /** Returns a lease's remaining TTL. Only the leader tracks it; others fail with NOT_LEADER. */
     CompletableFuture<LeaseStatus> leaseTimeToLive(long id, boolean withKeys);
 
-    /** Leases of the local, applied state; soonest to run out first where the clocks run. */
+    /** Returns the lease ids in the locally applied state. The leader sorts them by expiry. */
     List<Long> leases();
 
     /**
-     * Asks how far watches of this store are: {@code then} gets a revision up to which all of them
-     * have been given everything, not older than the newest one now; or 0 if one of them has
-     * history to catch up with, waits for a revision in the future, or is over. It is called on the
-     * watch thread, in order with the events.
+     * Requests a progress notification. {@code then} receives a revision, at least the current one,
+     * up to which all the watches have received every event. It receives 0 if any of them is
+     * catching up, starts at a future revision, or is closed. {@code then} runs on the watch
+     * thread, in order with the events.
      */
     void watchProgress(Collection<? extends Watch> watches, LongConsumer then);
 }

@@ -1,13 +1,13 @@
 package org.pdtoolkit.kv;
 
-/** What a client showed to say who it is. */
+/** The credentials that a client presented. */
 public interface Identity {
-    /** A client that showed nothing. */
+    /** The identity of a client without credentials. */
     Identity ANONYMOUS = () -> Caller.ANONYMOUS;
 
     /**
-     * Recognises the client, each time anew: a token is worth what it is worth now. Asked only
-     * while {@link AuthView#enabled}. Thread: any; must not block.
+     * Authenticates the client. Validates the credentials on every call, because a token may expire
+     * or be revoked. Only called while {@link AuthView#enabled}. Thread: any; must not block.
      *
      * @throws KvException INVALID_AUTH_TOKEN
      */

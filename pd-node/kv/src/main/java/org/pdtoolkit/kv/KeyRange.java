@@ -3,14 +3,14 @@ package org.pdtoolkit.kv;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Keys of an operation in etcd's notation.
+ * A key or key range in etcd's notation.
  *
- * @param key first key
- * @param end empty for the single key; one zero byte for every key from {@code key} on; otherwise
- *     the first key that is out
+ * @param key the first key
+ * @param end empty for a single key; one zero byte for all keys from {@code key} on; otherwise the
+ *     exclusive end
  */
 public record KeyRange(Bytes key, Bytes end) {
-    /** The end that stands for "no end". */
+    /** The range end that means "unbounded". */
     public static final Bytes OPEN_END = Bytes.wrap(new byte[] {0});
 
     public static KeyRange single(Bytes key) {
@@ -30,7 +30,7 @@ public record KeyRange(Bytes key, Bytes end) {
         return end.equals(OPEN_END);
     }
 
-    /** Whether no key can be in it: the end does not come after the first key. */
+    /** Returns whether the range is empty, that is, its end is not after its first key. */
     public boolean isEmpty() {
         return !isSingle() && !isOpenEnded() && key.compareTo(end) >= 0;
     }

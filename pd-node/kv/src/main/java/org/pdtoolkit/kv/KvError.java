@@ -1,6 +1,6 @@
 package org.pdtoolkit.kv;
 
-/** Why a request failed. The wire text and status of each live in the error catalogue only. */
+/** Error codes of the KV store. The error catalogue maps them to wire messages and status codes. */
 public enum KvError {
     KEY_EMPTY(false),
     KEY_NOT_FOUND(false),
@@ -14,55 +14,57 @@ public enum KvError {
     LEASE_EXISTS(false),
     LEASE_TTL_TOO_LARGE(false),
     REQUEST_TOO_LARGE(false),
-    /** What was asked for at once would take too much of this member's memory. */
+    /** The response would exceed this member's memory limit for a single read. */
     ANSWER_TOO_LARGE(false),
     TOO_MANY_REQUESTS(false),
-    /** Not accepted by any leader: nothing was written. */
+    /** No leader accepted the proposal; nothing was written. */
     NO_LEADER(false),
-    /** No leader took it before time ran out: nothing was written. */
+    /** No leader accepted the proposal before the timeout; nothing was written. */
     NOT_PROPOSED(false),
-    /** Only a leader does this and this member is none. */
+    /** The request requires the leader, and this member is not the leader. */
     NOT_LEADER(false),
-    /** Leadership cannot go to that member: unknown, or no voter. */
+    /** The target of a leader transfer is unknown or not a voter. */
     BAD_TRANSFEREE(false),
     /** No member has that id. */
     MEMBER_NOT_FOUND(false),
-    /** A member has that id already, or had it and was removed. */
+    /** The id belongs to an existing or removed member. */
     MEMBER_EXISTS(false),
     /** Another member has one of these peer URLs. */
     PEER_URL_EXISTS(false),
-    /** Not at least one peer URL of scheme, host and port. */
+    /** The peer URLs are missing or not of the form {@code scheme://host:port}. */
     MEMBER_URLS_INVALID(false),
     /** Only a learner can be promoted. */
     NOT_LEARNER(false),
     /** The learner has not caught up with the leader. */
     LEARNER_NOT_READY(false),
     TOO_MANY_LEARNERS(false),
-    /** After the change fewer members than a quorum would have been started. */
+    /** The change would leave fewer started members than a quorum. */
     NOT_ENOUGH_STARTED(false),
-    /** This member is not connected to enough others for a safe change of members. */
+    /** This member is not connected to enough members for a safe membership change. */
     UNHEALTHY(false),
-    /** Accepted but not known to be committed when time ran out. */
+    /** The proposal was accepted, but not known to be committed before the timeout. */
     TIMEOUT(true),
-    /** TIMEOUT, of a request from just before a new leader was elected. */
+    /** A TIMEOUT of a request made just before a leader election. */
     TIMEOUT_LEADER_FAILED(true),
-    /** TIMEOUT, while this member had lost the leader, or as leader the quorum. */
+    /**
+     * A TIMEOUT while this member was disconnected from the leader or, as leader, from its quorum.
+     */
     TIMEOUT_CONNECTION_LOST(true),
-    /** The leader changed while it was under way. */
+    /** The leader changed during the request. */
     LEADER_CHANGED(true),
     STOPPED(true),
 
-    /** A member's store is full, or would be after this. */
+    /** A member's store has exceeded its quota, or this write would exceed it. */
     NO_SPACE(false),
-    /** A member's store differs from the others: nothing is written any more. */
+    /** A member's data differs from the other members' data, so writes are rejected. */
     CORRUPT(false),
 
-    // Users, roles and permissions.
+    // Authentication is not enabled.
     AUTH_NOT_ENABLED(false),
     AUTH_FAILED(false),
     NO_PASSWORD_USER(false),
     INVALID_AUTH_TOKEN(false),
-    /** The request was overtaken by a change of users, roles or permissions. */
+    /** Users, roles or permissions changed after the request was authenticated. */
     AUTH_OLD_REVISION(false),
     INVALID_AUTH_MANAGEMENT(false),
     PERMISSION_DENIED(false),
@@ -84,7 +86,7 @@ public enum KvError {
         this.outcomeUnknown = outcomeUnknown;
     }
 
-    /** Whether a write that failed so may still take effect. */
+    /** Returns whether a write that failed with this error may still take effect. */
     public boolean outcomeUnknown() {
         return outcomeUnknown;
     }

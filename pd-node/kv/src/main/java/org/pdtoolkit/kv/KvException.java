@@ -2,7 +2,7 @@ package org.pdtoolkit.kv;
 
 import java.util.concurrent.CompletionException;
 
-/** A request that was refused, or whose outcome is unknown; see {@link KvError}. */
+/** Signals that a request was rejected or that its outcome is unknown; see {@link KvError}. */
 public final class KvException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class KvException extends RuntimeException {
     }
 
     public KvException(KvError error, String message) {
-        // No stack trace: refusals are ordinary answers and travel across threads.
+        // No stack trace: these errors are expected responses and are passed between threads.
         super(message, null, false, false);
         this.error = error;
     }
@@ -22,7 +22,7 @@ public final class KvException extends RuntimeException {
         return error;
     }
 
-    /** What a future failed with, without the wrapping of the stages in between. */
+    /** Returns the cause of a failed future, without {@link CompletionException} wrappers. */
     public static Throwable unwrapped(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {

@@ -4,20 +4,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What an operator may ask of this member alone, with or without a leader. Everything speaks of the
- * local, applied state.
+ * Maintenance operations on this member's locally applied state. They do not need a leader.
  *
- * <p>Thread: any. {@link #progress} is from memory; what reads the whole store blocks on it for as
- * long as that takes, holds up no other thread, and is not for network loops.
+ * <p>Thread: any. {@link #progress} reads only memory. Methods that scan the whole store block the
+ * calling thread, and no other, so do not call them on a network event loop.
  */
 public interface Maintenance {
     /**
-     * How this member stands.
+     * This member's storage size, log position and alarms.
      *
-     * @param totalBytes bytes on disk of the store
-     * @param liveBytes those that hold live data, estimated
+     * @param totalBytes size of the store on disk
+     * @param liveBytes estimated size of the live data
      * @param committedIndex last log index known to be committed
-     * @param appliedIndex not above {@code committedIndex}
+     * @param appliedIndex last applied log index, at most {@code committedIndex}
      */
     record Progress(
             long totalBytes,
@@ -33,19 +32,19 @@ public interface Maintenance {
     Progress progress();
 
     /**
-     * What is in the key space, and what has been done since the start of this member.
+     * Store statistics. Cumulative counters start when the member starts.
      *
-     * @param keys live ones
-     * @param puts operations
-     * @param deletes operations, whatever they deleted
-     * @param leases granted and not yet over
-     * @param watches open ones
-     * @param slowWatches those of them that have not been sent everything yet
-     * @param pendingProposals of this member, on their way through the log
-     * @param failedProposals of this member; they may have been carried out nevertheless
-     * @param slowApplies log entries that took long to apply
-     * @param revision the newest one
-     * @param compactRevision -1 before the first compaction
+     * @param keys number of live keys
+     * @param puts number of put operations
+     * @param deletes number of delete operations, however many keys they deleted
+     * @param leases number of active leases
+     * @param watches number of open watches
+     * @param slowWatches number of open watches that are not synced
+     * @param pendingProposals this member's proposals that are not yet applied
+     * @param failedProposals this member's failed proposals, which may still have been applied
+     * @param slowApplies number of log entries that were slow to apply
+     * @param revision the current revision
+     * @param compactRevision the compact revision, or -1 before the first compaction
      */
     record Counts(
             long keys,
@@ -60,40 +59,44 @@ public interface Maintenance {
             long revision,
             long compactRevision) {}
 
-    /** From memory, as {@link #progress} is. */
+    /** Returns the statistics from memory, without blocking. */
     Counts counts();
 
     /**
-     * Checksum of the key space up to {@code revision}, 0 for the newest. Blocks.
+     * Returns the checksum of the keys up to {@code revision}, or 0 for the current one. Blocks.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
     StoreHash hash(long revision);
 
-    /** CRC-32C of everything that is replicated, keys or not. Blocks. */
+    /** Returns the CRC-32C of all replicated state, including metadata. Blocks. */
     int hashAll();
 
-    /** Gives disk space back, in pieces between which writes go on. Fails with STOPPED. */
+    /** Defragments the store incrementally, without blocking writes. Fails with STOPPED. */
     CompletableFuture<Void> reclaim();
 
-    /** Takes pieces of a stream; the bytes are valid during the call. May block, may throw. */
+    /**
+     * Consumes chunks of a stream. The bytes are valid only during the call. May block or throw.
+     */
     @FunctionalInterface
     interface Pieces {
         void accept(byte[] bytes, int from, int length);
     }
 
-    /** The replicated state of one moment, as a stream. It holds disk space until it is closed. */
+    /** A streamable snapshot of the replicated state. Pins disk space until it is closed. */
     interface Image extends AutoCloseable {
-        /** Size of the stream, a multiple of 512. */
+        /** Returns the size of the stream, a multiple of 512. */
         long bytes();
 
-        /** Hands over all of it. Blocks; memory stays bounded. */
+        /** Writes the whole snapshot to {@code target}. Blocks, and uses bounded memory. */
         void writeTo(Pieces target);
 
         @Override
         void close();
     }
 
-    /** The present state as a stream. Blocks until its size is known: it is read once for that. */
+    /**
+     * Returns a snapshot of the current state. Blocks while reading it once to compute its size.
+     */
     Image image();
 }

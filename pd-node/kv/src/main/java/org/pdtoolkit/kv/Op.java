@@ -3,7 +3,9 @@ package org.pdtoolkit.kv;
 import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
-/** An operation, alone or inside a transaction. Field by field etcd's requests of the same name. */
+/**
+ * A KV operation, alone or in a transaction. The records mirror etcd's requests of the same name.
+ */
 public sealed interface Op {
 
     enum SortTarget {
@@ -21,12 +23,14 @@ public sealed interface Op {
     }
 
     /**
-     * Reads keys.
+     * Reads a range of keys.
      *
-     * @param revision 0 or less for the newest (inside a transaction less than 0 is compacted)
-     * @param limit 0 or less for all
-     * @param minMod inclusive, 0 for no filter; so are the other three
-     * @param serializable may be answered from local state, without a quorum
+     * @param revision the revision to read; 0 or less for the current one. In a transaction a
+     *     negative revision fails with COMPACTED
+     * @param limit maximum number of keys; 0 or less for no limit
+     * @param minMod minimum mod revision. All four revision filters are inclusive, and 0 disables
+     *     them
+     * @param serializable whether the read may be served from local state, without a quorum
      */
     record Range(
             KeyRange range,
@@ -43,7 +47,7 @@ public sealed interface Op {
             boolean serializable)
             implements Op {
 
-        /** Everything in {@code range}, newest revision, key order, linearizable. */
+        /** Returns a linearizable read of {@code range} at the current revision, in key order. */
         public static Range of(KeyRange range) {
             return new Range(
                     range, 0, 0, SortTarget.KEY, SortOrder.NONE, false, false, 0, 0, 0, 0, false);
@@ -73,9 +77,9 @@ public sealed interface Op {
     /**
      * Writes one key.
      *
-     * @param lease lease to hang it on, 0 for none
-     * @param ignoreValue keep the old value
-     * @param ignoreLease keep the old lease
+     * @param lease id of the lease to attach, or 0
+     * @param ignoreValue whether to keep the existing value
+     * @param ignoreLease whether to keep the existing lease
      */
     record Put(
             Bytes key,
@@ -102,7 +106,7 @@ public sealed interface Op {
         }
     }
 
-    /** All compares first, then one branch, in order, as one revision. */
+    /** Evaluates all compares, then executes one branch in order, as a single revision. */
     record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
         public Txn {
             compares = List.copyOf(compares);
@@ -110,7 +114,7 @@ public sealed interface Op {
             failure = List.copyOf(failure);
         }
 
-        /** If every compare holds, then {@code success}; else nothing. */
+        /** Returns a transaction with an empty failure branch. */
         public static Txn when(List<Compare> compares, List<Op> success) {
             return new Txn(compares, success, List.of());
         }

@@ -2,13 +2,13 @@ package org.pdtoolkit.kv;
 
 import java.util.List;
 
-/** Answer to an {@link Op}; {@code revision} is the store revision it saw or made. */
+/** Result of an {@link Op}. {@code revision} is the store revision after the operation. */
 public sealed interface OpResult {
     long revision();
 
     /**
-     * @param count keys in the range, whatever the limit and filters
-     * @param more whether more keys than the limit matched
+     * @param count number of keys in the range, ignoring the limit and filters
+     * @param more whether more keys matched than the limit allowed
      */
     record Range(long revision, List<KeyValue> pairs, long count, boolean more)
             implements OpResult {
@@ -16,19 +16,19 @@ public sealed interface OpResult {
             pairs = List.copyOf(pairs);
         }
 
-        /** The single pair of a one-key range, or {@code null}. */
+        /** Returns the first pair, or {@code null} if there is none. */
         public KeyValue first() {
             return pairs.isEmpty() ? null : pairs.get(0);
         }
     }
 
     /**
-     * @param previous pair before the put, {@code null} if none or not asked for
+     * @param previous the pair before the put; {@code null} if absent or not requested
      */
     record Put(long revision, KeyValue previous) implements OpResult {}
 
     /**
-     * @param previous removed pairs in key order if asked for
+     * @param previous the deleted pairs in key order, if requested
      */
     record Delete(long revision, long deleted, List<KeyValue> previous) implements OpResult {
         public Delete {
@@ -37,7 +37,7 @@ public sealed interface OpResult {
     }
 
     /**
-     * @param responses parallel to the operations of the branch taken
+     * @param responses one result per operation of the executed branch
      */
     record Txn(long revision, boolean succeeded, List<OpResult> responses) implements OpResult {
         public Txn {

@@ -1,6 +1,6 @@
 package org.pdtoolkit.kv;
 
-/** What a role allows on some keys. */
+/** A role's access to a key range. */
 public record Permission(KeyRange range, Access access) {
     public enum Access {
         READ,

@@ -3,11 +3,11 @@ package org.pdtoolkit.kv;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The replicated store: the one interface that everything above consensus works with.
+ * The replicated KV store, through which all layers above Raft access data.
  *
- * <p>Every future completes exactly once: with the result, or exceptionally with a {@link
- * KvException}. Writes are linearizable, and so are reads unless marked serializable. Thread: any;
- * never blocks. A future completes on the apply thread unless the implementation says otherwise.
+ * <p>Every future completes exactly once, with the result or with a {@link KvException}. Writes are
+ * linearizable, and so are reads unless marked serializable. Thread: any; never blocks. Futures
+ * complete on the apply thread unless the implementation documents otherwise.
  */
 public interface ReplicatedKv {
     CompletableFuture<OpResult.Range> range(Op.Range range);
@@ -19,9 +19,9 @@ public interface ReplicatedKv {
     CompletableFuture<OpResult.Txn> txn(Op.Txn txn);
 
     /**
-     * The same store, whose writes are made only if this member leads the Raft group in that term;
-     * else they fail with NOT_LEADER. They may be given as soon as it {@linkplain
-     * Consensus#candidacy asks for votes}, and are in the log right after it has won. An
+     * Returns a view whose writes succeed only if this member is Raft leader in {@code term}, and
+     * otherwise fail with NOT_LEADER. Writes may be submitted while the member is still a
+     * {@linkplain Consensus#candidacy candidate}; they are appended as soon as it wins. An
      * implementation without terms returns itself.
      */
     default ReplicatedKv asLeaderOf(long term) {
@@ -45,36 +45,39 @@ public interface ReplicatedKv {
      */
     default void requireSpace(Op write) {}
 
-    /** Answer of a lease call; {@code ttl} in seconds is the effective one. */
+    /** Result of a lease call. {@code ttl} is the effective TTL in seconds. */
     record Lease(long id, long ttl, long revision) {}
 
     /**
      * Grants a lease.
      *
-     * @param id 0 lets the store choose
-     * @param ttl seconds; raised to the minimum of the store
+     * @param id the lease id, or 0 to generate one
+     * @param ttl the TTL in seconds; raised to the store's minimum if lower
      */
     CompletableFuture<Lease> leaseGrant(long id, long ttl);
 
     /** Deletes the lease and its keys. */
     CompletableFuture<Lease> leaseRevoke(long id);
 
-    /** Renews a lease; {@code ttl} 0 in the answer means that it does not exist. */
+    /** Renews a lease. A {@code ttl} of 0 in the result means that the lease does not exist. */
     CompletableFuture<Lease> leaseKeepAlive(long id);
 
     /** An open watch. */
     interface Watch {
-        /** Stops the events; idempotent. A call under way on another thread still ends. */
+        /**
+         * Cancels the watch. Idempotent. A callback already running on another thread still
+         * completes.
+         */
         void cancel();
 
-        /** Goes on with a watch that was set aside because its listener was not ready. */
+        /** Resumes a watch that was paused because its listener was not ready. */
         default void resume() {}
     }
 
     /**
-     * Opens a watch on the local, applied state. Its listener is called on the watch thread,
-     * perhaps before this returns. A start revision below the compact revision, or below 0, is
-     * answered with {@link WatchListener#onCompacted}.
+     * Opens a watch on the locally applied state. The listener runs on the watch thread, possibly
+     * before this method returns. A start revision that is negative or below the compact revision
+     * results in {@link WatchListener#onCompacted}.
      */
     Watch watch(WatchRequest request, WatchListener listener);
 }

@@ -1,11 +1,11 @@
 package org.pdtoolkit.kv;
 
 /**
- * Checksum of a key space, which members agree on when they hold the same.
+ * Checksum of the key space. Members with the same data have the same checksum.
  *
- * @param crc CRC-32C; to be compared only between equal compact and hash revisions
- * @param revision newest when it was computed
- * @param compactRevision oldest readable one; -1 before the first compaction
- * @param hashRevision up to which changes count
+ * @param crc the CRC-32C; comparable only if the compact and hash revisions are equal
+ * @param revision the current revision when the checksum was computed
+ * @param compactRevision the oldest readable revision, or -1 before the first compaction
+ * @param hashRevision the last revision included in the checksum
  */
 public record StoreHash(int crc, long revision, long compactRevision, long hashRevision) {}

@@ -8,9 +8,9 @@ import org.pdtoolkit.bytes.Bytes;
 
 /**
  * Reads the local store in pages, so that no range is too large for one response. Local reads need
- * no quorum and complete before they return.
+ * no quorum and complete synchronously.
  *
- * @param revision one that this member has applied, or 0 to read each page at the newest
+ * @param revision a locally applied revision, or 0 to read each page at the current revision
  */
 public record StoreSnapshot(
         Function<Op.Range, CompletableFuture<OpResult.Range>> store, long revision) {

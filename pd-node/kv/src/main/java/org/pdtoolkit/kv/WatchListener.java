@@ -3,10 +3,10 @@ package org.pdtoolkit.kv;
 import java.util.List;
 
 /**
- * Receives the events of one watch, in revision order, never twice.
+ * Receives the events of one watch, in revision order and without duplicates.
  *
- * <p>Thread: the watch thread of the store, which may be busy with another watch first. Must not
- * block, must not throw, and may open and cancel watches.
+ * <p>Thread: the store's watch thread, which is shared by all watches. Must not block or throw, and
+ * may open and cancel watches.
  */
 public interface WatchListener {
     enum EventType {
@@ -15,28 +15,28 @@ public interface WatchListener {
     }
 
     /**
-     * @param pair the new pair; for a DELETE key and mod revision only
-     * @param previous the pair before, {@code null} if none, not asked for, or compacted
+     * @param pair the new pair; for a DELETE only the key and mod revision are set
+     * @param previous the previous pair; {@code null} if absent, not requested, or compacted
      */
     record Event(EventType type, KeyValue pair, KeyValue previous) {}
 
     /**
-     * Events of one or more whole revisions: of one while the watch keeps up, of many while it
-     * catches up with history.
+     * Delivers the events of whole revisions: one revision while the watch is synced, and possibly
+     * many while it catches up.
      *
-     * @param revision up to which the watch has now seen everything; never less than in a call
-     *     before, for any watch of the store
-     * @param events not empty; shared with other watches, immutable
+     * @param revision the revision for the response header; never decreases across all watches of
+     *     the store
+     * @param events a non-empty, immutable list that may be shared with other watches
      */
     void onEvents(long revision, List<Event> events);
 
-    /** The next wanted revision is gone; the watch is over. */
+    /** Called when the next revision of the watch has been compacted. The watch is then closed. */
     void onCompacted(long compactRevision);
 
     /**
-     * Whether there is room for a call of {@link #onEvents}. A watch whose listener has none is set
-     * aside and loses nothing; the listener has to call {@link ReplicatedKv.Watch#resume} after
-     * this has become true again.
+     * Returns whether the listener can accept a call of {@link #onEvents}. If not, the watch is
+     * paused without losing events, and the listener must call {@link ReplicatedKv.Watch#resume}
+     * once it is ready again.
      */
     default boolean ready() {
         return true;

@@ -1,16 +1,16 @@
 package org.pdtoolkit.kv;
 
 /**
- * What to watch.
+ * The parameters of a watch.
  *
- * @param startRevision first revision of interest; 0 for "from now on"
- * @param previous whether events carry the pair before them
- * @param noPut leaves out the events of puts
- * @param noDelete leaves out the events of deletions
+ * @param startRevision the first revision to deliver, or 0 for future changes only
+ * @param previous whether events include the previous pair
+ * @param noPut whether to filter out put events
+ * @param noDelete whether to filter out delete events
  */
 public record WatchRequest(
         KeyRange range, long startRevision, boolean previous, boolean noPut, boolean noDelete) {
-    /** Events of both types. */
+    /** Creates a request without event filters. */
     public WatchRequest(KeyRange range, long startRevision, boolean previous) {
         this(range, startRevision, previous, false, false);
     }

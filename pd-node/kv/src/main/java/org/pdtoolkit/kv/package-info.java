@@ -1,8 +1,8 @@
 /**
- * The replicated key-value service as its clients see it, and the requests and results it takes.
+ * The client API of the replicated key-value store, with its requests and results.
  *
- * <p>Start with {@link org.pdtoolkit.kv.ReplicatedKv}. This package is all that {@code placement}
- * may know of the store; the state machine behind it lives in the packages below. Semantics are
- * those of etcd v3: revisions, transactions, leases, watches.
+ * <p>Start with {@link org.pdtoolkit.kv.ReplicatedKv}. {@code placement} depends on this API and
+ * not on the state machine in the subpackages. The semantics are those of etcd v3: revisions,
+ * transactions, leases and watches.
  */
 package org.pdtoolkit.kv;

@@ -14,10 +14,10 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The alarms that are set, in the {@code META} space too: prefix, type (1) and member (8), to a
- * format byte and whether it was raised automatically.
+ * The active alarms, persisted in the {@code META} space. A key is the prefix, the type (1 byte)
+ * and the member id (8 bytes). A value is a format byte and the automatic flag.
  *
- * <p>Thread: {@link #alarms} and {@link #has} by any; the rest by apply.
+ * <p>Thread: any for {@link #alarms} and {@link #has}; otherwise apply.
  */
 public final class AlarmTable {
     private static final Bytes PREFIX = Bytes.utf8("kv/alarm/");
@@ -32,7 +32,7 @@ public final class AlarmTable {
         load(store);
     }
 
-    /** By type, then member. */
+    /** Returns the active alarms, sorted by type and then member. */
     public List<Alarm> alarms() {
         return alarms;
     }
@@ -41,12 +41,12 @@ public final class AlarmTable {
         return alarms.stream().anyMatch(alarm -> alarm.type() == type);
     }
 
-    /** Alarm of that member and type, or {@code null}. */
+    /** Returns the alarm for the member and type, or {@code null}. */
     public Alarm find(long memberId, Alarm.Type type) {
         return find(alarms, memberId, type);
     }
 
-    /** The same among {@code alarms}. */
+    /** Returns the alarm for the member and type in {@code alarms}, or {@code null}. */
     public static Alarm find(List<Alarm> alarms, long memberId, Alarm.Type type) {
         for (Alarm alarm : alarms) {
             if (alarm.memberId() == memberId && alarm.type() == type) {
@@ -56,7 +56,7 @@ public final class AlarmTable {
         return null;
     }
 
-    /** Stages an alarm in the place of the same one; the answer is for {@link #publish}. */
+    /** Stages adding or replacing an alarm. Returns the list to pass to {@link #publish}. */
     public List<Alarm> stageSet(Alarm alarm, Batch batch) {
         batch.put(
                 Space.META,
@@ -71,7 +71,7 @@ public final class AlarmTable {
         return next;
     }
 
-    /** Stages the end of an alarm; the answer is for {@link #publish}. */
+    /** Stages removing an alarm. Returns the list to pass to {@link #publish}. */
     public List<Alarm> stageRemove(Alarm alarm, Batch batch) {
         batch.delete(Space.META, key(alarm));
         return without(alarm);
@@ -81,7 +81,7 @@ public final class AlarmTable {
         alarms = List.copyOf(next);
     }
 
-    /** Reads everything again, after the store was replaced. */
+    /** Loads all alarms from the store, at startup or after a snapshot was installed. */
     public void load(OrderedStore store) {
         List<Alarm> loaded = new ArrayList<>();
         try (OrderedStore.View view = store.view()) {
@@ -114,16 +114,20 @@ public final class AlarmTable {
             int automatic = reader.readByte();
             reader.expectEnd();
             if (format != FORMAT || automatic > 1) {
-                throw new IllegalArgumentException("format " + format + ", flag " + automatic);
+                throw new IllegalArgumentException(
+                        "invalid header: format " + format + ", automatic flag " + automatic);
             }
             return new Alarm(member, type(key[PREFIX.size()]), automatic == 1);
         } catch (IllegalArgumentException e) {
-            throw new StorageException.Corrupt("alarm " + pair.key() + ": " + e.getMessage());
+            throw new StorageException.Corrupt(
+                    "invalid alarm record " + pair.key() + ": " + e.getMessage());
         }
     }
 
     /**
-     * @throws IllegalArgumentException for an unknown number
+     * Returns the alarm type with the given id.
+     *
+     * @throws IllegalArgumentException if the id is unknown
      */
     public static Alarm.Type type(int id) {
         for (Alarm.Type type : Alarm.Type.values()) {
@@ -131,6 +135,6 @@ public final class AlarmTable {
                 return type;
             }
         }
-        throw new IllegalArgumentException("unknown alarm " + id);
+        throw new IllegalArgumentException("unknown alarm type " + id);
     }
 }

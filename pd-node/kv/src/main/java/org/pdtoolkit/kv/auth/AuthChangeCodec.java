@@ -8,12 +8,12 @@ import org.pdtoolkit.kv.Permission;
 import org.pdtoolkit.kv.codec.ByteReader;
 import org.pdtoolkit.kv.codec.ByteWriter;
 
-/** Binary form of {@link AuthChange}: its number, then fields in the order of the records. */
+/** Binary encoding of {@link AuthChange}: the kind's id, then the fields in declaration order. */
 public final class AuthChangeCodec {
-    /** Two lengths and the access. */
+    /** Minimum encoded size of a permission: two lengths and the access type. */
     static final int PERMISSION_BYTES_MIN = 3;
 
-    // Positions are the numbers of the format: append only.
+    // The list index is the encoded value, so only append to this list.
     private static final List<Permission.Access> ACCESSES =
             List.of(Permission.Access.READ, Permission.Access.WRITE, Permission.Access.READ_WRITE);
 
@@ -46,7 +46,9 @@ public final class AuthChangeCodec {
     }
 
     /**
-     * @throws IllegalArgumentException for anything {@link #write} did not write
+     * Decodes a change written by {@link #write}.
+     *
+     * @throws IllegalArgumentException if the input is malformed
      */
     public static AuthChange read(ByteReader reader) {
         return switch (kind(reader.readByte())) {
@@ -74,7 +76,7 @@ public final class AuthChangeCodec {
         KeyRange range = readRange(reader);
         int access = reader.readByte();
         if (access >= ACCESSES.size()) {
-            throw new IllegalArgumentException("unknown access " + access);
+            throw new IllegalArgumentException("unknown permission type " + access);
         }
         return new Permission(range, ACCESSES.get(access));
     }
@@ -85,7 +87,7 @@ public final class AuthChangeCodec {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("unknown change of auth " + id);
+        throw new IllegalArgumentException("unknown auth change kind " + id);
     }
 
     private static void writeRange(ByteWriter writer, KeyRange range) {
@@ -107,7 +109,7 @@ public final class AuthChangeCodec {
     private static boolean flag(ByteReader reader) {
         int flag = reader.readByte();
         if (flag > 1) {
-            throw new IllegalArgumentException("flag " + flag);
+            throw new IllegalArgumentException("expected a flag of 0 or 1, got " + flag);
         }
         return flag == 1;
     }

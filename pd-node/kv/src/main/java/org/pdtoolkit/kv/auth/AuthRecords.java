@@ -17,7 +17,8 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Users, roles and the switch in the {@code META} space. Every record begins with a format byte.
+ * Persists users, roles and the auth-enabled flag in the {@code META} space. Every record begins
+ * with a format byte.
  *
  * <pre>
  *  kv/auth/state        enabled (1), auth revision
@@ -33,7 +34,7 @@ final class AuthRecords {
 
     private AuthRecords() {}
 
-    /** Stages what differs between the two. */
+    /** Stages the differences between {@code before} and {@code after}. */
     static void stage(Batch batch, AuthState before, AuthState after) {
         batch.put(
                 Space.META,
@@ -139,7 +140,7 @@ final class AuthRecords {
         ByteReader reader = new ByteReader(record);
         int format = reader.readByte();
         if (format != FORMAT) {
-            throw new IllegalArgumentException("format " + format);
+            throw new IllegalArgumentException("unknown record format " + format);
         }
         return reader;
     }
@@ -147,12 +148,13 @@ final class AuthRecords {
     private static boolean readFlag(ByteReader reader) {
         int flag = reader.readByte();
         if (flag > 1) {
-            throw new IllegalArgumentException("flag " + flag);
+            throw new IllegalArgumentException("expected a flag of 0 or 1, got " + flag);
         }
         return flag == 1;
     }
 
     private static StorageException.Corrupt corrupt(Bytes key, IllegalArgumentException cause) {
-        return new StorageException.Corrupt("auth record " + key + ": " + cause.getMessage());
+        return new StorageException.Corrupt(
+                "invalid auth record " + key + ": " + cause.getMessage());
     }
 }

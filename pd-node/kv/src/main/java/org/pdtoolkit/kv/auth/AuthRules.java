@@ -13,8 +13,8 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Permission;
 
 /**
- * What each change makes of the state, and when it is refused; order of the checks and errors as in
- * etcd's auth store. Pure.
+ * Validates auth changes and computes the next state. The checks, their order and their errors
+ * follow etcd's auth store. Has no side effects.
  */
 final class AuthRules {
     private static final Comparator<Permission> BY_RANGE =
@@ -24,9 +24,9 @@ final class AuthRules {
     private AuthRules() {}
 
     /**
-     * The state after {@code change}; the same object if it changes nothing.
+     * Returns the state after {@code change}, or the same object if nothing changes.
      *
-     * @throws KvException what the change documents
+     * @throws KvException with an error listed on the change's record
      */
     static AuthState next(AuthState state, AuthChange change) {
         return switch (change.kind()) {

@@ -17,14 +17,11 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Permission;
 import org.pdtoolkit.kv.txn.RangeSet;
 
-/**
- * Users, roles and permissions at one moment, and the questions they answer. Immutable; thread:
- * any.
- */
+/** An immutable snapshot of users, roles and permissions, with permission checks. Thread: any. */
 public final class AuthState implements AuthView {
     static final AuthState INITIAL = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
 
-    /** The role {@link #ROOT} as it is shown: every key. */
+    /** The permissions reported for the {@link #ROOT} role: read and write on all keys. */
     private static final List<Permission> EVERYTHING =
             List.of(
                     new Permission(
@@ -38,13 +35,13 @@ public final class AuthState implements AuthView {
     /** Permissions sorted by key, then end. */
     private final Map<String, List<Permission>> roles;
 
-    /** What users may do, by name; worked out when first asked. */
+    /** Cache of each user's merged permissions, by user name; computed on first use. */
     private final ConcurrentMap<String, Grants> grants = new ConcurrentHashMap<>();
 
     /** Union of the permissions of a user's roles: adjacent and overlapping ranges merge. */
     private record Grants(RangeSet read, RangeSet write) {}
 
-    /** Takes the maps over. */
+    /** Takes ownership of the maps. */
     AuthState(
             boolean enabled,
             long revision,
@@ -112,7 +109,7 @@ public final class AuthState implements AuthView {
     }
 
     /**
-     * Refuses a caller that was recognised under older users, roles or permissions.
+     * Checks that the caller authenticated at the current auth revision.
      *
      * @throws KvException AUTH_OLD_REVISION
      */
@@ -122,7 +119,10 @@ public final class AuthState implements AuthView {
         }
     }
 
-    /** Whether every check passes: nothing is checked, or a root asks. */
+    /**
+     * Returns whether the caller passes every check: auth is disabled or the caller has the root
+     * role.
+     */
     boolean isFree(Caller caller) {
         return !enabled || (!caller.isAnonymous() && isRoot(users.get(caller.user())));
     }
@@ -182,7 +182,7 @@ public final class AuthState implements AuthView {
         return user != null && user.roles().contains(ROOT);
     }
 
-    // ---- the next state ------------------------------------------------------------------------
+    // ---- state transitions ---------------------------------------------------------------------
 
     AuthState withEnabled(boolean on) {
         return new AuthState(
@@ -207,7 +207,7 @@ public final class AuthState implements AuthView {
         return new AuthState(enabled, revision + 1, new TreeMap<>(users), changed);
     }
 
-    /** Takes the role from its users too. */
+    /** Returns the state with the role deleted and revoked from all users. */
     AuthState withoutRole(String name) {
         TreeMap<String, List<Permission>> changed = new TreeMap<>(roles);
         changed.remove(name);

@@ -6,8 +6,8 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * Holds the present {@link AuthState}. Thread: {@link #state} by any; the rest by apply, which
- * publishes what it staged once the batch is committed.
+ * Holds the current {@link AuthState}. Thread: any for {@link #state}; otherwise apply, which
+ * publishes a staged state after its batch is committed.
  */
 public final class AuthStore {
     private volatile AuthState state;
@@ -21,9 +21,9 @@ public final class AuthStore {
     }
 
     /**
-     * Stages a change; the answer is for {@link #publish}.
+     * Stages a change. Returns the state to pass to {@link #publish}.
      *
-     * @throws KvException what the change documents; nothing is staged then
+     * @throws KvException if the change is rejected; nothing is staged
      */
     public AuthState stage(AuthChange change, Batch batch) {
         AuthState next = AuthRules.next(state, change);
@@ -37,7 +37,7 @@ public final class AuthStore {
         state = next;
     }
 
-    /** Reads everything again, after the store was replaced. */
+    /** Loads the auth state from the store, at startup or after a snapshot was installed. */
     public void load(OrderedStore store) {
         try (OrderedStore.View view = store.view()) {
             state = AuthRecords.load(view);

@@ -10,10 +10,10 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 
 /**
- * Whether a caller may do an operation: a transaction in full, both branches and inner ones too.
- * Thread: any.
+ * Checks a caller's permissions for operations. A transaction is checked in full, including both
+ * branches and nested transactions. Thread: any.
  *
- * <p>Every method fails with USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
+ * <p>The methods throw {@link KvException} with USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
  */
 public final class OpAccess {
     private final AuthState state;
@@ -21,7 +21,7 @@ public final class OpAccess {
     private final LongFunction<List<Bytes>> leaseKeys;
 
     /**
-     * @param leaseKeys keys that hang on a lease; none if there is no such lease
+     * @param leaseKeys returns the keys attached to a lease; empty if the lease does not exist
      */
     public OpAccess(AuthState state, Caller caller, LongFunction<List<Bytes>> leaseKeys) {
         this.state = state;
@@ -29,9 +29,7 @@ public final class OpAccess {
         this.leaseKeys = leaseKeys;
     }
 
-    /**
-     * @throws KvException see the class
-     */
+    /** Checks that the caller may execute {@code op}. */
     public void require(Op op) {
         if (op instanceof Op.Range range) {
             requireRead(range.range());
@@ -51,24 +49,19 @@ public final class OpAccess {
         }
     }
 
-    /**
-     * @throws KvException see the class
-     */
+    /** Checks that the caller may read {@code range}. */
     public void requireRead(KeyRange range) {
         state.requireRead(caller, range);
     }
 
-    /**
-     * @throws KvException USER_EMPTY
-     */
+    /** Checks that the caller is authenticated, if auth is enabled. */
     public void requireUser() {
         state.requireUser(caller);
     }
 
     /**
-     * Renewing, revoking and using a lease decide over all its keys.
-     *
-     * @throws KvException see the class
+     * Checks that the caller may write all keys of the lease, as required to renew it, revoke it,
+     * or attach a key to it.
      */
     public void requireLeaseWrite(long lease) {
         state.requireUser(caller);
@@ -77,9 +70,7 @@ public final class OpAccess {
         }
     }
 
-    /**
-     * @throws KvException see the class
-     */
+    /** Checks that the caller may read all keys of the lease. */
     public void requireLeaseRead(long lease) {
         state.requireUser(caller);
         if (!state.isFree(caller)) {

@@ -1,10 +1,10 @@
 /**
- * Users, roles and permissions, and alarms: what decides whether a request may be carried out.
+ * Users, roles, permissions and alarms, which together determine whether a request is allowed.
  *
- * <p>Both are replicated state beside the keys, in the {@code META} space. {@link
- * org.pdtoolkit.kv.auth.AuthState} is one immutable state; {@link org.pdtoolkit.kv.auth.AuthRules}
- * makes the next one of it; {@link org.pdtoolkit.kv.auth.AuthStore} holds the present one; {@link
- * org.pdtoolkit.kv.auth.OpAccess} applies it to operations.
+ * <p>Auth state and alarms are replicated and stored in the {@code META} space. {@link
+ * org.pdtoolkit.kv.auth.AuthState} is an immutable state, {@link org.pdtoolkit.kv.auth.AuthRules}
+ * computes the next state, {@link org.pdtoolkit.kv.auth.AuthStore} holds the current one, and
+ * {@link org.pdtoolkit.kv.auth.OpAccess} checks operations against it.
  *
  * <p>Deterministic. Start with {@code AuthState}. May import the root package, {@code codec},
  * {@code txn} and the storage SPI.

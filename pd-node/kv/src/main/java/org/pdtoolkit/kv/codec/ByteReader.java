@@ -4,10 +4,11 @@ import java.nio.ByteBuffer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Reads what {@link ByteWriter} wrote. Every fault of the input is an {@link
- * IllegalArgumentException}, and nothing is allocated that the input is not long enough to fill.
+ * Decodes the output of {@link ByteWriter}. Malformed input always causes an {@link
+ * IllegalArgumentException}. Lengths are validated against the remaining input before any
+ * allocation.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class ByteReader {
     private final ByteBuffer input;
@@ -18,12 +19,12 @@ public final class ByteReader {
 
     public int readByte() {
         if (!input.hasRemaining()) {
-            throw new IllegalArgumentException("truncated at byte " + input.position());
+            throw new IllegalArgumentException("input is truncated at byte " + input.position());
         }
         return input.get() & 0xff;
     }
 
-    /** Reads an unsigned 64-bit number. */
+    /** Reads an unsigned 64-bit varint. */
     public long readVarint() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
@@ -36,7 +37,8 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("number over 64 bits before byte " + input.position());
+        throw new IllegalArgumentException(
+                "varint exceeds 64 bits before byte " + input.position());
     }
 
     public long readSigned() {
@@ -45,42 +47,44 @@ public final class ByteReader {
     }
 
     /**
-     * Reads a number of elements.
+     * Reads an element count and validates it against the remaining input.
      *
-     * @param elementBytesMin least number of bytes that an element takes
+     * @param elementBytesMin minimum encoded size of an element
      */
     public int readCount(int elementBytesMin) {
         long count = readVarint();
         if (count < 0 || count > input.remaining() / elementBytesMin) {
             throw new IllegalArgumentException(
-                    "count "
+                    "element count "
                             + Long.toUnsignedString(count)
-                            + " does not fit into the "
+                            + " is too large for the "
                             + input.remaining()
-                            + " bytes left");
+                            + " remaining bytes");
         }
         return (int) count;
     }
 
-    /** Reads length and content. */
+    /** Reads a length-prefixed byte string. */
     public Bytes readBytes() {
         byte[] content = new byte[readCount(1)];
         input.get(content);
         return Bytes.wrap(content);
     }
 
-    /** Everything that is left. */
+    /** Reads all remaining bytes. */
     public Bytes readRest() {
         byte[] content = new byte[input.remaining()];
         input.get(content);
         return Bytes.wrap(content);
     }
 
-    /** Refuses input that goes on. */
+    /** Throws if any input remains. */
     public void expectEnd() {
         if (input.hasRemaining()) {
             throw new IllegalArgumentException(
-                    input.remaining() + " bytes too many after byte " + input.position());
+                    input.remaining()
+                            + " unexpected trailing bytes after byte "
+                            + input.position());
         }
     }
 }

@@ -5,17 +5,17 @@ import java.util.Arrays;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Growing byte buffer. Integers are LEB128 varints, signed ones zigzag coded, byte strings carry
- * their length in front.
+ * A growable byte buffer. Integers are LEB128 varints, zigzag-encoded if signed. Byte strings are
+ * length-prefixed.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class ByteWriter {
     private byte[] buffer;
     private int size;
 
     /**
-     * @param capacity bytes expected, a hint
+     * @param capacity the initial capacity in bytes
      */
     public ByteWriter(int capacity) {
         buffer = new byte[Math.max(16, capacity)];
@@ -27,7 +27,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Writes {@code value} as an unsigned number of 1 to 10 bytes. */
+    /** Writes {@code value} as an unsigned varint of 1 to 10 bytes. */
     public ByteWriter writeVarint(long value) {
         ensure(10);
         long rest = value;
@@ -39,17 +39,17 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Writes {@code value} so that small numbers of either sign are short. */
+    /** Writes {@code value} as a zigzag-encoded varint. */
     public ByteWriter writeSigned(long value) {
         return writeVarint((value << 1) ^ (value >> 63));
     }
 
-    /** Writes length and content. */
+    /** Writes a length-prefixed byte string. */
     public ByteWriter writeBytes(Bytes value) {
         return writeVarint(value.size()).writeRaw(value);
     }
 
-    /** Writes the content alone. */
+    /** Writes the bytes without a length prefix. */
     public ByteWriter writeRaw(Bytes value) {
         ensure(value.size());
         value.copyTo(ByteBuffer.wrap(buffer, size, value.size()));
@@ -57,7 +57,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** What was written; the writer must not be used afterwards. */
+    /** Returns the written bytes. The writer must not be used afterwards. */
     public Bytes toBytes() {
         return Bytes.wrap(size == buffer.length ? buffer : Arrays.copyOf(buffer, size));
     }

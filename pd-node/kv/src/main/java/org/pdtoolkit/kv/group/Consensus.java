@@ -4,62 +4,63 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The consensus group as its clients may see it. Reads are of immutable snapshots: any thread, no
- * blocking.
+ * A client's view of the Raft group. Getters read immutable snapshots, so they may be called from
+ * any thread and never block.
  */
 public interface Consensus {
-    /** Id of this member. */
+    /** Returns the id of this member. */
     long memberId();
 
-    /** Id of the Raft leader this member follows or is; 0 when unknown. */
+    /** Returns the id of the Raft leader, which may be this member, or 0 if unknown. */
     long leaderId();
 
     long term();
 
-    /** Times this member has learned of another Raft leader since it started; 0 if not counted. */
+    /** Returns the number of leader changes seen since this member started, or 0 if not tracked. */
     default long leaderChanges() {
         return 0;
     }
 
     /**
-     * Whether this member is Raft leader and has applied the first entry of its own term, so that
-     * local reads show everything committed before.
+     * Returns whether this member is Raft leader and has applied the first entry of its term, so
+     * that local reads include all earlier commits.
      */
     boolean leading();
 
     /**
-     * The term in which this member asks for votes, or has won without being {@link #leading} yet;
-     * 0 for none, or if that is not told.
+     * Returns the term in which this member is a candidate, or has won but is not {@link #leading}
+     * yet. Returns 0 otherwise, or if not tracked.
      */
     default long candidacy() {
         return 0;
     }
 
     /**
-     * Monotonic instant ({@link System#nanoTime} scale) until which no other member can become Raft
-     * leader without this one's help: the send time of the last heartbeat that a quorum answered,
-     * plus the election timeout less the drift margin. {@link Long#MIN_VALUE} while not leading.
+     * Returns the {@link System#nanoTime} deadline before which no other member can become Raft
+     * leader, except by a leader transfer. This is the send time of the last heartbeat that a
+     * quorum acknowledged, plus the election timeout, minus the clock drift margin. Returns {@link
+     * Long#MIN_VALUE} if this member is not leader.
      */
     long quorumDeadlineNanos();
 
-    /** Monotonic instant until which the last completed fsync counts as recent. */
+    /** Returns the monotonic deadline until which the last completed fsync counts as recent. */
     long diskDeadlineNanos();
 
-    /** Members in id order. */
+    /** Returns the members in id order. */
     List<Member> members();
 
     /**
-     * Whether a member answered this one, as Raft leader, within the last election timeout; decides
-     * whom leadership may be handed to. True for every member while that is not tracked.
+     * Returns whether a member responded to this leader within the last election timeout. Used to
+     * choose the target of a leader transfer. Always true if activity is not tracked.
      */
     default boolean recentlyActive(long memberId) {
         return true;
     }
 
     /**
-     * Hands Raft leadership to {@code target}; completes when this member follows it. Fails with
-     * NOT_LEADER, BAD_TRANSFEREE, or TIMEOUT after an election timeout without a change. The caller
-     * stops serving first.
+     * Transfers Raft leadership to {@code target} and completes when this member follows it. Fails
+     * with NOT_LEADER, BAD_TRANSFEREE, or TIMEOUT after one election timeout. The caller must stop
+     * serving first.
      */
     CompletableFuture<Void> transferLeader(long target);
 }

@@ -5,17 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * Changes of the cluster's members, and the list of them.
+ * Lists and changes the cluster membership, like etcd's Cluster service.
  *
- * <p>Thread: any; nothing blocks. Futures fail with {@link KvException}; a change completes once
- * this member has applied it. Source: etcd's Cluster service.
+ * <p>Thread: any; never blocks. Futures fail with {@link KvException}. A change completes once this
+ * member has applied it.
  */
 public interface MemberChanges {
     /**
-     * The outcome of a change.
+     * Result of a membership change.
      *
-     * @param member the one that was changed, as it is now, or as it was when removed
-     * @param members in id order, after the change
+     * @param member the affected member after the change, or its last state if it was removed
+     * @param members all members after the change, in id order
      */
     record Changed(Member member, List<Member> members) {
         public Changed {
@@ -23,22 +23,22 @@ public interface MemberChanges {
         }
     }
 
-    /** Members in id order; behind a read-index round when linearizable. */
+    /** Returns the members in id order. A linearizable read first waits for ReadIndex. */
     CompletableFuture<List<Member>> list(boolean linearizable);
 
     /**
-     * Tells the cluster of a member that is going to start.
+     * Adds a member, which is started afterwards.
      *
-     * @param peerUrls where it will be reached; its id is made of them and of the time
+     * @param peerUrls the member's peer URLs; its id is derived from them and the current time
      */
     CompletableFuture<Changed> add(List<String> peerUrls, boolean learner);
 
-    /** Removes a member for ever: its id never comes back. */
+    /** Removes a member permanently. Its id is never reused. */
     CompletableFuture<Changed> remove(long id);
 
     /** Replaces a member's peer URLs. */
     CompletableFuture<Changed> update(long id, List<String> peerUrls);
 
-    /** Makes a voter of a learner that has caught up. */
+    /** Promotes a learner that has caught up to a voter. */
     CompletableFuture<Changed> promote(long id);
 }

@@ -5,14 +5,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a member is reached, read as etcd reads it: {@code scheme://host:port}.
+ * A member URL of the form {@code scheme://host:port}, parsed as etcd parses it.
  *
- * <p>For {@code java.net.URI} a name with an underscore or with letters beyond ASCII is no host,
- * but containers and machines have such names.
+ * <p>{@code java.net.URI} is not used, because it rejects host names with underscores or non-ASCII
+ * letters, which real containers and machines have.
  *
- * @param scheme lower case
+ * @param scheme the scheme in lower case
  * @param host a name, an IPv4 address, or an IPv6 address in brackets
- * @param port as written, not checked against any bound
+ * @param port the port, not range-checked
  */
 public record MemberUrl(String scheme, String host, int port) {
     private static final Pattern FORM =
@@ -22,23 +22,25 @@ public record MemberUrl(String scheme, String host, int port) {
                             + ":(\\d{1,9})");
 
     /**
-     * Reads a URL.
+     * Parses a URL.
      *
-     * @throws IllegalArgumentException it has no scheme, host or port, or more than these
+     * @throws IllegalArgumentException if the scheme, host or port is missing, or other parts are
+     *     present
      */
     public static MemberUrl of(String text) {
         Matcher url = FORM.matcher(text);
         if (!url.matches()) {
-            throw new IllegalArgumentException("no host and port in " + text);
+            throw new IllegalArgumentException(
+                    "expected a URL of the form scheme://host:port, got " + text);
         }
         return new MemberUrl(
                 url.group(1).toLowerCase(Locale.ROOT),
-                // Go writes the zone of an address as URLs demand it, Java does not.
+                // Go percent-encodes the IPv6 zone separator; Java expects it unencoded.
                 url.group(2).replace("%25", "%"),
                 Integer.parseInt(url.group(3)));
     }
 
-    /** Whether {@link #of} can read it. */
+    /** Returns whether {@link #of} can parse the URL. */
     public static boolean isReadable(String text) {
         try {
             of(text);
@@ -48,7 +50,7 @@ public record MemberUrl(String scheme, String host, int port) {
         }
     }
 
-    /** The URL without blanks around it and with its scheme in lower case, as etcd keeps it. */
+    /** Normalizes a URL as etcd does: strips surrounding whitespace and lowercases the scheme. */
     public static String normal(String text) {
         String url = text.strip();
         int scheme = url.indexOf("://");

@@ -1,5 +1,5 @@
 /**
- * The contracts of the Raft group: its members, its leader, and changes of both. Start with {@link
+ * Interfaces to the Raft group's membership and leadership. Start with {@link
  * org.pdtoolkit.kv.group.Consensus}.
  */
 package org.pdtoolkit.kv.group;

@@ -3,19 +3,21 @@ package org.pdtoolkit.kv.lease;
 import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
 
-/** A lease as the table keeps it. Thread: under the table's monitor. */
+/** An entry of the {@link LeaseTable}, guarded by the table's monitor. */
 final class Lease {
-    /** No expiry is known: this member does not lead, or has not been told the time since. */
+    /**
+     * Marks a timer that is not running: this member is not leader, or the lease was just granted.
+     */
     static final long UNTIMED = -1;
 
     final long id;
     final long ttlSeconds;
     final TreeSet<Bytes> keys = new TreeSet<>();
 
-    /** Time at which it runs out; {@link #UNTIMED} or nanoseconds on the table's scale. */
+    /** Expiry time in nanoseconds since the table's origin, or {@link #UNTIMED}. */
     long expiryNanos = UNTIMED;
 
-    /** Time at which it is to be handed out for revocation: the expiry, later after a hand-out. */
+    /** When to next report the lease as expired: at its expiry, then at each retry. */
     long dueNanos = UNTIMED;
 
     Lease(long id, long ttlSeconds) {

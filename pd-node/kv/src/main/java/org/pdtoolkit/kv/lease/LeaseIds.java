@@ -1,8 +1,8 @@
 package org.pdtoolkit.kv.lease;
 
 /**
- * Chooses lease ids that no other member chooses: 15 bits of the member, then a counter that starts
- * at the wall clock, so that a restarted member does not repeat itself (etcd idutil).
+ * Generates lease ids, like etcd's idutil: 15 bits derived from the member id, then a counter. The
+ * counter starts from the wall clock, so ids are not repeated after a restart.
  *
  * <p>Thread: any.
  */
@@ -10,7 +10,8 @@ public final class LeaseIds {
     private static final int COUNTER_BITS = 48;
 
     /**
-     * Low bits of the counter below the milliseconds: 256 ids a millisecond before it runs ahead.
+     * Counter bits below the milliseconds. Allows 256 ids per millisecond without passing the
+     * clock.
      */
     private static final int SPARE_BITS = 8;
 
@@ -18,8 +19,8 @@ public final class LeaseIds {
     private long counter;
 
     /**
-     * @param memberId unsigned
-     * @param startMillis wall clock at the start of this process
+     * @param memberId the unsigned member id
+     * @param startMillis the wall clock at process start
      */
     public LeaseIds(long memberId, long startMillis) {
         long mixed = memberId ^ (memberId >>> 16) ^ (memberId >>> 32) ^ (memberId >>> 48);
@@ -27,7 +28,7 @@ public final class LeaseIds {
         counter = startMillis << SPARE_BITS;
     }
 
-    /** A positive id, different with each call. */
+    /** Returns a new positive id. */
     public synchronized long next() {
         counter++;
         return member | Math.max(1, counter & ((1L << COUNTER_BITS) - 1));

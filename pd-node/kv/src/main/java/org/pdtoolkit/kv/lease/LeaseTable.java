@@ -10,24 +10,24 @@ import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * All leases of this member's applied state, and while it leads, their clocks.
+ * The leases in this member's applied state and, on the leader, their expiry timers.
  *
- * <p>Time is the caller's monotonic clock in nanoseconds, any origin. Only the leader runs it:
- * between {@link #promote} and {@link #demote}. A lease granted meanwhile starts its clock at the
- * next call that tells the time, since applying a command must not look at a clock: it can only
- * live longer by that, by at most the caller's interval between {@link #expired} calls.
+ * <p>Times are nanoseconds of the caller's monotonic clock, with any origin. Timers run only on the
+ * leader, between {@link #promote} and {@link #demote}. Applying a command must not read a clock,
+ * so a new lease's timer starts at the next call that passes the time. This can only extend the
+ * lease, by at most the interval between calls of {@link #expired}.
  *
- * <p>Expiry never removes a lease here. It makes {@link #expired} report it; the leader then
- * proposes its revocation, and that removes it everywhere.
+ * <p>Expiry does not remove a lease. {@link #expired} reports it, and the leader then proposes a
+ * revocation, which removes it on all members.
  *
- * <p>Thread: any; one monitor, short sections. The methods that change what is replicated ({@code
- * grant, revoke, move, reset}) are for the apply thread.
+ * <p>Thread: any; one monitor with short critical sections. Only the apply thread may change
+ * replicated state ({@code grant, revoke, move, reset}).
  */
 public final class LeaseTable {
-    /** A revocation that did not come through is asked for again after this time (etcd lessor). */
+    /** Interval after which an unapplied revocation is retried, as in etcd's lessor. */
     private static final long RETRY_NANOS = 3_000_000_000L;
 
-    /** At most this many leases run out in one second after a promotion (etcd lessor). */
+    /** Maximum number of leases that expire per second after a promotion, as in etcd's lessor. */
     private static final int EXPIRIES_PER_SECOND_MAX = 750;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -38,24 +38,24 @@ public final class LeaseTable {
 
     private final Map<Long, Lease> leases = new HashMap<>();
 
-    /** The timed leases; each is taken out before its due time changes. */
+    /** Leases with a running timer, by due time. Remove a lease before changing its due time. */
     private final TreeSet<Lease> due = new TreeSet<>(BY_DUE);
 
-    /** Granted while leading, no time told since. May hold leases that are revoked by now. */
+    /** Leases granted on the leader whose timers have not started. May contain revoked leases. */
     private final ArrayDeque<Lease> untimed = new ArrayDeque<>();
 
     private boolean leading;
 
-    /** Caller's time of the promotion; times are kept relative to it. */
+    /** The caller's time at promotion. All stored times are relative to it. */
     private long originNanos;
 
-    /** The time told last, on the table's scale. */
+    /** The time last passed by a caller, relative to the origin. */
     private long toldNanos;
 
     /**
-     * Starts the clocks: this member leads and has applied everything committed before. Every lease
-     * gets its full time to live and {@code extendNanos} (an election timeout); if very many would
-     * run out together they are spread by living longer.
+     * Starts the timers. Call when this member is leader and has applied all earlier commits. Every
+     * lease gets its full TTL plus {@code extendNanos} (an election timeout). If too many leases
+     * would expire at once, some are extended to spread the revocations.
      */
     public synchronized void promote(long nowNanos, long extendNanos) {
         demote();
@@ -76,7 +76,7 @@ public final class LeaseTable {
         }
     }
 
-    /** Stops the clocks. */
+    /** Stops the timers. */
     public synchronized void demote() {
         leading = false;
         untimed.clear();
@@ -88,22 +88,22 @@ public final class LeaseTable {
     }
 
     /**
-     * Takes back time in which no client was heard: a client that renewed meanwhile was in time.
+     * Extends all timers by the duration of a stall, during which renewals could not be processed.
      */
     public synchronized void standStill(long nanos) {
         originNanos += nanos;
     }
 
-    /** Whether the clocks run here. */
+    /** Returns whether the timers are running on this member. */
     public synchronized boolean leading() {
         return leading;
     }
 
     /**
-     * Starts the full time to live again; for the leader.
+     * Resets a lease to its full TTL. Only works on the leader.
      *
-     * @return granted time to live in seconds; 0 if there is no such lease, or it has run out, or
-     *     this member does not lead
+     * @return the granted TTL in seconds, or 0 if the lease does not exist or has expired, or this
+     *     member is not leader
      */
     public synchronized long renew(long id, long nowNanos) {
         long now = tell(nowNanos);
@@ -116,8 +116,8 @@ public final class LeaseTable {
     }
 
     /**
-     * Leases that have run out, longest overdue first, for revocation. Each is reported once, and
-     * again after three seconds if it still exists then. Empty while this member does not lead.
+     * Returns the expired leases to revoke, most overdue first. A lease is returned again after
+     * three seconds if it still exists. Empty if this member is not leader.
      */
     public synchronized List<Long> expired(long nowNanos, int countMax) {
         long now = tell(nowNanos);
@@ -132,21 +132,21 @@ public final class LeaseTable {
     }
 
     /**
-     * Whole seconds left, rounded down, not below 0; the granted time while this member does not
-     * lead; -1 if there is no such lease.
+     * Returns the remaining TTL in whole seconds, at least 0. Returns the granted TTL if this
+     * member is not leader, and -1 if the lease does not exist.
      */
     public synchronized long remaining(long id, long nowNanos) {
         Lease lease = leases.get(id);
         if (lease == null) {
             return -1;
         }
-        // Some of its time has passed, even if its clock starts only now.
+        // Some time has passed since the grant, even if the timer starts only now.
         long passed = lease.expiryNanos == Lease.UNTIMED ? 1 : 0;
         long now = tell(nowNanos) + passed;
         return leading ? Math.max(0, lease.expiryNanos - now) / SECOND_NANOS : lease.ttlSeconds;
     }
 
-    /** Granted time to live in seconds, 0 if there is no such lease. */
+    /** Returns the granted TTL in seconds, or 0 if the lease does not exist. */
     public synchronized long ttl(long id) {
         Lease lease = leases.get(id);
         return lease == null ? 0 : lease.ttlSeconds;
@@ -160,13 +160,13 @@ public final class LeaseTable {
         return leases.size();
     }
 
-    /** Keys that hang on the lease, in order; empty if there is no such lease. */
+    /** Returns the attached keys in order; empty if the lease does not exist. */
     public synchronized List<Bytes> keys(long id) {
         Lease lease = leases.get(id);
         return lease == null ? List.of() : new ArrayList<>(lease.keys);
     }
 
-    /** All leases: soonest to run out first; by granted time while this member does not lead. */
+    /** Returns all lease ids, sorted by expiry on the leader and by granted TTL elsewhere. */
     public synchronized List<Long> ids() {
         List<Lease> sorted = new ArrayList<>(leases.values());
         sorted.sort(
@@ -182,7 +182,7 @@ public final class LeaseTable {
         return ids;
     }
 
-    /** Adds a lease that does not exist. */
+    /** Adds a lease. The id must not be in use. */
     public synchronized void grant(long id, long ttlSeconds) {
         Lease lease = new Lease(id, ttlSeconds);
         leases.put(id, lease);
@@ -199,7 +199,9 @@ public final class LeaseTable {
         }
     }
 
-    /** Takes {@code key} from lease {@code from} and hangs it on {@code to}; 0 is none. */
+    /**
+     * Detaches {@code key} from lease {@code from} and attaches it to {@code to}; 0 means no lease.
+     */
     public synchronized void move(Bytes key, long from, long to) {
         Lease old = leases.get(from);
         if (old != null) {
@@ -211,14 +213,14 @@ public final class LeaseTable {
         }
     }
 
-    /** Forgets all leases; a leading table goes on leading. */
+    /** Removes all leases, without changing whether the table is promoted. */
     public synchronized void reset() {
         leases.clear();
         due.clear();
         untimed.clear();
     }
 
-    /** Brings the clocks of new leases up to date; returns the time on the table's scale. */
+    /** Starts the timers of new leases, and returns the time relative to the origin. */
     private long tell(long nowNanos) {
         if (!leading) {
             return 0;
@@ -243,7 +245,7 @@ public final class LeaseTable {
         due.add(lease);
     }
 
-    /** {@code start} and {@code seconds}; the end of time if that overflows. */
+    /** Returns {@code start} plus {@code seconds} in nanoseconds, saturating on overflow. */
     private static long after(long start, long seconds) {
         long whole = Math.multiplyExact(seconds, SECOND_NANOS);
         return whole > Long.MAX_VALUE - start ? Long.MAX_VALUE : start + whole;

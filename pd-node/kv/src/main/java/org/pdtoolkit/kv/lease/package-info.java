@@ -1,8 +1,8 @@
 /**
- * Leases: which exist and which keys hang on them (replicated), and when they run out (known to the
- * leader only).
+ * Leases and their attached keys, which are replicated, and their expiry times, which only the
+ * leader tracks.
  *
  * <p>Start with {@link org.pdtoolkit.kv.lease.LeaseTable}. May import {@code codec} and {@code
- * org.pdtoolkit.bytes}. Source of the semantics: etcd lessor.
+ * org.pdtoolkit.bytes}. The semantics follow etcd's lessor.
  */
 package org.pdtoolkit.kv.lease;

@@ -13,8 +13,8 @@ import org.pdtoolkit.kv.lease.LeaseTable;
 import org.pdtoolkit.kv.txn.OpCost;
 
 /**
- * Decides whether a command may be carried out: alarms first, then what its caller may (etcd's
- * chain of appliers). Thread: apply.
+ * Checks a command against the active alarms and then the caller's permissions, like etcd's applier
+ * chain. Thread: apply.
  */
 final class Admission {
     private final AuthStore auth;
@@ -28,10 +28,10 @@ final class Admission {
     }
 
     /**
-     * Refuses what the alarms forbid. A full store goes on taking what this program itself writes:
-     * that is little, and without it no member could be elected.
+     * Throws if an alarm or a missing permission forbids the command. Internal writes are accepted
+     * despite a NOSPACE alarm: they are small, and PD leader election depends on them.
      *
-     * @param caller {@code null} for this program itself
+     * @param caller the client, or {@code null} for an internal command
      * @throws KvException CORRUPT, NO_SPACE, USER_EMPTY, AUTH_OLD_REVISION, PERMISSION_DENIED
      */
     void require(Command command, Caller caller) {
@@ -63,7 +63,8 @@ final class Admission {
                 }
             }
             case COMPACT, ALARM_SET, ALARM_CLEAR -> state.requireRoot(caller);
-            case ON_BEHALF -> throw new IllegalArgumentException("two callers");
+            case ON_BEHALF ->
+                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
         }
     }
 

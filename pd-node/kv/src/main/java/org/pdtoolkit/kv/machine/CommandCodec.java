@@ -15,10 +15,10 @@ import org.pdtoolkit.kv.codec.ByteWriter;
 import org.pdtoolkit.kv.txn.OpCheck;
 
 /**
- * Binary form of commands: a format byte, a kind byte, then fields in the order of the records.
- * Enums are written as their own numbers below, booleans as bits of one byte. What follows the
- * command is an error, and so is every unknown number: a member must not apply what it does not
- * understand in full.
+ * Binary encoding of commands: a format byte, a kind byte, then the fields in declaration order.
+ * Enums use the numbers defined below, and booleans are packed into one byte. Trailing bytes and
+ * unknown numbers are errors, because a member must not apply a command that it only partly
+ * understands.
  */
 final class CommandCodec {
     private static final int FORMAT = 1;
@@ -28,15 +28,13 @@ final class CommandCodec {
     private static final int OP_DELETE = 3;
     private static final int OP_TXN = 4;
 
-    /** Least bytes of an operation: a tag and, for the smallest (a transaction), three counts. */
+    /** Minimum encoded size of an operation: the tag and three counts of an empty transaction. */
     private static final int OP_BYTES_MIN = 4;
 
-    /**
-     * Least bytes of a comparison: two keys, a byte each for target and relation, number, value.
-     */
+    /** Minimum encoded size of a compare: key, range end, target, relation, number and value. */
     private static final int COMPARE_BYTES_MIN = 6;
 
-    // Positions are the numbers of the format: append only.
+    // The list index is the encoded value, so only append to these lists.
     private static final List<Compare.Target> TARGETS =
             List.of(
                     Compare.Target.VERSION,
@@ -113,7 +111,7 @@ final class CommandCodec {
                 Caller caller = new Caller(reader.readBytes().toUtf8(), reader.readVarint());
                 Command.Kind inner = kind(reader.readByte());
                 if (inner == Command.Kind.ON_BEHALF) {
-                    throw new IllegalArgumentException("two callers");
+                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
                 }
                 yield new Command.OnBehalf(caller, read(reader, inner));
             }

@@ -1,23 +1,23 @@
 package org.pdtoolkit.kv.machine;
 
 /**
- * Bounds of the store.
+ * Limits of the KV store.
  *
- * @param leaseTtlSecondsMin shorter leases are raised to it when they are granted; must be the same
+ * @param leaseTtlSecondsMin minimum lease TTL, to which shorter TTLs are raised; must be the same
  *     on all members (etcd: 1.5 election timeouts, rounded up)
- * @param txnOpsMax most entries of each list of a transaction
- * @param compactionStepRecords most history records that compaction deletes with one command; must
- *     be the same on all members
- * @param answerBytesMax memory that the answer to one read may take
+ * @param txnOpsMax maximum number of compares, and of operations per branch, in a transaction
+ * @param compactionStepRecords maximum number of history records that compaction deletes per
+ *     command; must be the same on all members
+ * @param answerBytesMax maximum memory for the response to one read
  */
 public record KvLimits(
         long leaseTtlSecondsMin, int txnOpsMax, int compactionStepRecords, long answerBytesMax) {
     public static final KvLimits DEFAULT = new KvLimits(2, 128, 1000);
 
-    /** Longest time to live of a lease that can be asked for (etcd lessor). */
+    /** Maximum lease TTL, as in etcd's lessor. */
     public static final long LEASE_TTL_SECONDS_MAX = 9_000_000_000L;
 
-    /** Limits with which an answer may be of any size. */
+    /** Creates limits with no bound on the response size. */
     public KvLimits(long leaseTtlSecondsMin, int txnOpsMax, int compactionStepRecords) {
         this(leaseTtlSecondsMin, txnOpsMax, compactionStepRecords, Long.MAX_VALUE);
     }
@@ -28,11 +28,13 @@ public record KvLimits(
                 || txnOpsMax < 1
                 || compactionStepRecords < 1
                 || answerBytesMax < 1) {
-            throw new IllegalArgumentException("limits must be positive");
+            throw new IllegalArgumentException(
+                    "KV limits must be positive, and the minimum lease TTL must not"
+                            + " exceed the maximum");
         }
     }
 
-    /** The same with another bound of an answer. */
+    /** Returns a copy with a different response size limit. */
     public KvLimits withAnswerBytesMax(long bytes) {
         return new KvLimits(leaseTtlSecondsMin, txnOpsMax, compactionStepRecords, bytes);
     }

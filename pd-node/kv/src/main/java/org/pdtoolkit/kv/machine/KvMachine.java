@@ -36,12 +36,12 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * The replicated key-value state machine: keys with revisions, transactions, leases, watches, with
- * etcd's semantics; and the users, roles and alarms that decide whether they may be used.
+ * The replicated key-value state machine with etcd's semantics: revisions, transactions, leases,
+ * watches, auth and alarms.
  *
- * <p>Thread: {@link #apply}, {@link #advance}, {@link #install} and {@link #reload} are for the one
- * apply thread, which also owns the writing side of the store; everything else is for any thread.
- * Storage faults ({@link org.pdtoolkit.storage.StorageException}) pass through; after FULL the same
+ * <p>Thread: {@link #apply}, {@link #advance}, {@link #install} and {@link #reload} run on the
+ * apply thread, which is the store's only writer. All other methods may be called from any thread.
+ * A {@link org.pdtoolkit.storage.StorageException} propagates to the caller; after FULL the same
  * command may be applied again.
  */
 public final class KvMachine {
@@ -54,12 +54,12 @@ public final class KvMachine {
     private final AlarmTable alarms;
     private final Admission admission;
 
-    /** Written by the apply thread only, as is the next. */
+    /** Written only by the apply thread, like {@link #deletes}. */
     private volatile long puts;
 
     private volatile long deletes;
 
-    /** What one command is going to change. */
+    /** The uncommitted changes of one command. */
     private static final class Staging implements AutoCloseable {
         private final Batch batch = new Batch();
         private final WriteTxn txn;
@@ -84,7 +84,10 @@ public final class KvMachine {
         this(store, KvLimits.DEFAULT);
     }
 
-    /** Loads keys, leases and revision from {@code store}; its values stay there. */
+    /**
+     * Loads the key index, leases and revision from {@code store}. Values are not loaded into
+     * memory.
+     */
     public KvMachine(OrderedStore store, KvLimits limits) {
         this.store = store;
         this.limits = limits;
@@ -97,10 +100,10 @@ public final class KvMachine {
     }
 
     /**
-     * Applies a committed command with exactly one commit of the store, also when it is refused.
-     * When this returns, readers see the outcome and the watches know of it.
+     * Applies a committed command with exactly one store commit, even if the command is rejected.
+     * On return, the result is visible to readers and the watches have been notified.
      *
-     * @param at the command's place in the log
+     * @param at the command's position in the Raft log
      */
     public Outcome apply(AppliedState at, Command command) {
         Staging staging = new Staging(mvcc);
@@ -117,9 +120,9 @@ public final class KvMachine {
     }
 
     /**
-     * Moves the applied state for an entry that holds no command. Compaction goes on by one step,
-     * as with every command; so while {@link #compactionDue}, an idle node may also call this with
-     * the present applied state.
+     * Advances the applied state for an entry without a command. Like every command, this runs one
+     * compaction step, so while {@link #compactionDue} an idle node may also call it with the
+     * current applied state.
      */
     public void advance(AppliedState at) {
         commit(new Staging(mvcc), at);
@@ -146,7 +149,8 @@ public final class KvMachine {
             case AUTH -> changeAuth(staging, at, ((Command.Auth) command).change());
             case ALARM_SET -> setAlarm(staging, ((Command.AlarmSet) command).alarm());
             case ALARM_CLEAR -> clearAlarm(staging, (Command.AlarmClear) command);
-            case ON_BEHALF -> throw new IllegalArgumentException("two callers");
+            case ON_BEHALF ->
+                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
         };
     }
 
@@ -252,7 +256,7 @@ public final class KvMachine {
     }
 
     /**
-     * Reads from the local, applied state. May block on the store.
+     * Reads from the locally applied state. May block on disk I/O.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION, ANSWER_TOO_LARGE
      */
@@ -261,8 +265,8 @@ public final class KvMachine {
     }
 
     /**
-     * Runs a read-only transaction on the local, applied state; see {@link OpCheck#readOnly}. May
-     * block on the store.
+     * Runs a read-only transaction on the locally applied state; see {@link OpCheck#readOnly}. May
+     * block on disk I/O.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION, ANSWER_TOO_LARGE
      * @throws IllegalArgumentException if {@code txn} is not read-only
@@ -272,8 +276,8 @@ public final class KvMachine {
     }
 
     /**
-     * Checksum of the local, applied key space up to {@code revision}, 0 for the newest. Blocks on
-     * the store for as long as reading all of it takes.
+     * Returns the checksum of the local key space at {@code revision}, or 0 for the current one.
+     * Blocks while scanning the whole store.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
@@ -281,13 +285,15 @@ public final class KvMachine {
         return mvcc.read(view -> HistoryHash.of(view, revision));
     }
 
-    /** Checksum of the history too, for members to compare; otherwise as {@link #hash}. */
+    /**
+     * Like {@link #hash}, but includes the history. Members compare this checksum with each other.
+     */
     public StoreHash historyHash(long revision) {
         return mvcc.read(view -> HistoryHash.ofHistory(view, revision));
     }
 
     /**
-     * Refuses a malformed request; to be called before it is proposed or read.
+     * Validates a request. Call before proposing or executing it.
      *
      * @throws KvException KEY_EMPTY, VALUE_PROVIDED, LEASE_PROVIDED, TOO_MANY_OPS, DUPLICATE_KEY
      */
@@ -295,37 +301,37 @@ public final class KvMachine {
         OpCheck.check(op, limits.txnOpsMax());
     }
 
-    /** Newest revision; 1 in a new store. */
+    /** Returns the current revision, which is 1 in a new store. */
     public long revision() {
         return mvcc.state().revision();
     }
 
-    /** Oldest readable revision; -1 before the first compaction. */
+    /** Returns the oldest readable revision, or -1 before the first compaction. */
     public long compactRevision() {
         return mvcc.state().compactRevision();
     }
 
-    /** Live keys. */
+    /** Returns the number of live keys. */
     public int keys() {
         return mvcc.state().index().liveCount(KeyRange.prefix(Bytes.EMPTY));
     }
 
-    /** What the index of the keys holds in memory. */
+    /** Returns the size of the in-memory key index. */
     public IndexSize indexSize() {
         return mvcc.size();
     }
 
-    /** Puts carried out since this machine was loaded. */
+    /** Returns the number of puts since the state machine was loaded. */
     public long puts() {
         return puts;
     }
 
-    /** Deletions carried out since this machine was loaded, also those that found nothing. */
+    /** Returns the number of deletes since the state machine was loaded, including no-ops. */
     public long deletes() {
         return deletes;
     }
 
-    /** Whether compacted records are left to delete. Thread: apply. */
+    /** Returns whether compacted records remain to be deleted. Thread: apply. */
     public boolean compactionDue() {
         return mvcc.compactionDue();
     }
@@ -334,36 +340,36 @@ public final class KvMachine {
         return leases;
     }
 
-    /** Users, roles and permissions as applied here. */
+    /** Returns the locally applied users, roles and permissions. */
     public AuthState auth() {
         return auth.state();
     }
 
-    /** Alarms as applied here, by type and member. */
+    /** Returns the locally applied alarms, sorted by type and member. */
     public List<Alarm> alarms() {
         return alarms.alarms();
     }
 
-    /** What {@code caller} may do as of now. */
+    /** Returns a permission checker for {@code caller} on the current auth state. */
     public OpAccess access(Caller caller) {
         return new OpAccess(auth.state(), caller, leases::keys);
     }
 
-    /** Opens a watch on the local, applied state; see {@link WatchHub}. */
+    /** Opens a watch on the locally applied state; see {@link WatchHub}. */
     public ReplicatedKv.Watch watch(WatchRequest request, WatchListener listener) {
         return watches.watch(request, listener);
     }
 
-    /** The watches: someone has to do their work. */
+    /** Returns the watch hub. The caller must run {@link WatchHub#work} to deliver events. */
     public WatchHub watches() {
         return watches;
     }
 
     /**
-     * Replaces the content of the store by a snapshot and loads it. Reads wait meanwhile; watches
-     * go on from the first revision that they have not seen.
+     * Replaces the store's content with a snapshot and loads it. Reads block meanwhile. Watches
+     * continue from their next undelivered revision.
      *
-     * @param writes everything in {@code HISTORY} and {@code META}
+     * @param writes the full content of {@code HISTORY} and {@code META}
      */
     public void install(Iterator<Batch.Write> writes, AppliedState at) {
         mvcc.replace(() -> store.replace(writes, at));
@@ -371,9 +377,9 @@ public final class KvMachine {
     }
 
     /**
-     * Loads a store whose content was replaced by someone else. No reader may read between that and
-     * this call: a read would meet a store that does not match the index. A serving node uses
-     * {@link #install}.
+     * Reloads a store whose content was replaced externally. No read may run between the
+     * replacement and this call, because the index would not match the store. A serving node uses
+     * {@link #install} instead.
      */
     public void reload() {
         mvcc.replace(() -> {});

@@ -12,8 +12,9 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Leases in the {@code META} space: prefix and 8 bytes of id, to a format byte and the seconds to
- * live. Which keys hang on a lease is not stored: the keys say it.
+ * Persists leases in the {@code META} space. A key is the prefix and the 8-byte id. A value is a
+ * format byte and the TTL in seconds. Attachments are not stored here, because each key records its
+ * lease.
  */
 final class LeaseRecords {
     private static final Bytes PREFIX = Bytes.utf8("kv/lease/");
@@ -30,7 +31,7 @@ final class LeaseRecords {
         batch.delete(Space.META, key(id));
     }
 
-    /** Fills an empty {@code table}. */
+    /** Loads all leases and their attached keys into an empty {@code table}. */
     static void load(OrderedStore store, KeyIndex index, LeaseTable table) {
         try (OrderedStore.View view = store.view()) {
             Iterator<OrderedStore.Pair> records = view.scan(Space.META, PREFIX, PREFIX.prefixEnd());
@@ -56,12 +57,13 @@ final class LeaseRecords {
             long ttlSeconds = reader.readVarint();
             reader.expectEnd();
             if (format != FORMAT || ttlSeconds < 1 || ttlSeconds > KvLimits.LEASE_TTL_SECONDS_MAX) {
-                throw new IllegalArgumentException("format " + format + ", ttl " + ttlSeconds);
+                throw new IllegalArgumentException(
+                        "unsupported format or TTL: format " + format + ", ttl " + ttlSeconds);
             }
             table.grant(id, ttlSeconds);
         } catch (IllegalArgumentException e) {
             throw new StorageException.Corrupt(
-                    "lease record " + pair.key() + ": " + e.getMessage());
+                    "invalid lease record " + pair.key() + ": " + e.getMessage());
         }
     }
 

@@ -1,13 +1,12 @@
 /**
- * The replicated state machine: commands in, outcomes out, everything durable through one batch per
- * command.
+ * The replicated state machine. Applies commands and persists each one in a single batch.
  *
- * <p>Deterministic: the outcome of a command and what it leaves in the store follow from the
- * commands before it. No clock, thread, file or randomness of its own.
+ * <p>Deterministic: a command's result and its effect on the store depend only on the preceding
+ * commands. The package has no clock, thread, file or randomness of its own.
  *
- * <p>Concurrency. One apply thread calls the methods marked so; reads and watches come from any
+ * <p>One apply thread calls the methods documented as such. Reads and watches may come from any
  * thread, see immutable states and take no lock (see {@code mvcc}). The lease table and the watch
- * registry have a monitor each, with short sections.
+ * hub each have a monitor with short critical sections.
  *
  * <p>Start with {@link org.pdtoolkit.kv.machine.KvMachine}. May import every package of {@code kv}
  * and the storage SPI.

@@ -8,20 +8,21 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Knows which records compaction will delete, in the order in which they fall due, so that a step
- * costs what it deletes and nothing else.
+ * Queues history records in the order in which compaction will delete them, so that the cost of a
+ * step is proportional to the records it deletes.
  *
- * <p>A version is due when a newer one of its key is at or below the compact revision. A deletion
- * is due when the compact revision is past it and it still is the newest of its key; at the compact
- * revision itself it stays, since a watch may start there. Both queues follow from the records that
- * are present, so a restarted member deletes the same records with the same commits as the others.
+ * <p>A version is deleted when a newer version of its key is at or below the compact revision. A
+ * tombstone that is still its key's newest version is deleted when the compact revision has passed
+ * it. A tombstone at the compact revision stays, because a watch may start there. Both queues are
+ * derived from the stored records, so a restarted member deletes the same records in the same
+ * commits as the others.
  *
  * <p>Thread: apply.
  */
 final class Compactor {
     private record Tombstone(Bytes key, Version version) {}
 
-    /** What one step deletes: planned before the commit, carried out in memory after it. */
+    /** The deletions of one step, planned before the commit and applied to memory after it. */
     static final class Step {
         private final List<Version> cuts = new ArrayList<>();
         private int supersedersTaken;
@@ -30,16 +31,16 @@ final class Compactor {
         private long keyBytes;
         private KeyIndex index;
 
-        /** The index without the keys that are gone. */
+        /** Returns the index without the removed keys. */
         KeyIndex index() {
             return index;
         }
     }
 
-    /** Versions that have an older one to drop, ascending. */
+    /** Versions that supersede an older version, in revision order. */
     private final ArrayDeque<Version> superseders = new ArrayDeque<>();
 
-    /** Deletions, ascending. */
+    /** Tombstones, in revision order. */
     private final ArrayDeque<Tombstone> tombstones = new ArrayDeque<>();
 
     private long keys;
@@ -62,7 +63,7 @@ final class Compactor {
     /**
      * Plans the next step and writes its deletions into {@code batch}.
      *
-     * @param compactRevision published by an earlier commit
+     * @param compactRevision a compact revision that an earlier commit published
      */
     Step plan(KeyIndex index, long compactRevision, int recordsMax, Batch batch) {
         Step step = new Step();
@@ -82,7 +83,7 @@ final class Compactor {
                 break;
             }
             step.tombstonesTaken++;
-            // Otherwise the key came back, and its next version drops this one.
+            // If the key was recreated, its next version deletes this tombstone instead.
             if (step.index.find(tombstone.key()) == tombstone.version()) {
                 batch.delete(Space.HISTORY, tombstone.version().id().toKey());
                 step.index = step.index.without(tombstone.key());
@@ -107,12 +108,12 @@ final class Compactor {
         versions -= step.cuts.size() + step.keys;
     }
 
-    /** What is in the index, by the records that were added and not yet deleted. */
+    /** Returns the size of the index, counted from the records added and not yet deleted. */
     IndexSize size() {
         return new IndexSize(keys, keyBytes, versions);
     }
 
-    /** Whether something is due at {@code compactRevision}. */
+    /** Returns whether any record can be deleted at {@code compactRevision}. */
     boolean due(long compactRevision) {
         return (!superseders.isEmpty() && superseders.peek().revision() <= compactRevision)
                 || (!tombstones.isEmpty()

@@ -9,10 +9,11 @@ import org.pdtoolkit.kv.StoreHash;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * CRC-32C over the word {@code key} and then records of the history, key and value. What compaction
- * has yet to delete never counts, so members agree however far each of them has come with it.
+ * Computes a CRC-32C over the string {@code key}, followed by the keys and values of history
+ * records. Records that compaction has yet to delete are excluded, so members agree regardless of
+ * their compaction progress.
  *
- * <p>Thread: the reader's; takes time in the size of the store and a record of memory.
+ * <p>Runs on the reader's thread, in time linear in the store size and with memory for one record.
  */
 public final class HistoryHash {
     private static final Bytes NAME = Bytes.utf8("key");
@@ -24,10 +25,10 @@ public final class HistoryHash {
     }
 
     /**
-     * Over what can be read at {@code revision}: it has one hash, whatever is compacted later.
-     * Source: etcd HashKV.
+     * Hashes the pairs visible at {@code revision}, for etcd's HashKV. Later compactions do not
+     * change the result.
      *
-     * @param revision 0 for the newest
+     * @param revision the revision, or 0 for the current one
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
     public static StoreHash of(StoreView view, long revision) {
@@ -35,10 +36,10 @@ public final class HistoryHash {
     }
 
     /**
-     * Over every record that compaction at the compact revision keeps. Members compare it, those of
-     * earlier releases too: it stays as it is.
+     * Hashes every record that survives compaction at the compact revision. Members of different
+     * releases compare this hash, so the algorithm must not change.
      *
-     * @param revision 0 for the newest
+     * @param revision the revision, or 0 for the current one
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
     public static StoreHash ofHistory(StoreView view, long revision) {
@@ -72,7 +73,7 @@ public final class HistoryHash {
         return live != null && live.id().equals(StoreView.id(record));
     }
 
-    /** A deletion stays at the compact revision itself; see {@link Compactor}. */
+    /** Returns whether compaction keeps the record; see {@link Compactor} for the rules. */
     private static boolean kept(StoreView view, OrderedStore.Pair record) {
         RevisionId id = StoreView.id(record);
         long compacted = view.compactRevision();

@@ -3,10 +3,10 @@ package org.pdtoolkit.kv.mvcc;
 import java.util.List;
 
 /**
- * A piece of history.
+ * A page of history.
  *
- * @param revisions with at least one wanted change, ascending
- * @param next first revision after the piece
+ * @param revisions the revisions with at least one matching change, ascending
+ * @param next the first revision after this page
  */
 public record HistoryPage(List<RevisionChanges> revisions, long next) {
     public HistoryPage {

@@ -6,8 +6,8 @@ import org.pdtoolkit.kv.codec.ByteReader;
 import org.pdtoolkit.kv.codec.ByteWriter;
 
 /**
- * Value format of the {@code HISTORY} space: a byte with the format and whether it is a put, the
- * key, and for a put create revision, version, lease, and the value up to the end.
+ * Value format of the {@code HISTORY} space: a byte for the format and record type, then the key. A
+ * put continues with the create revision, version, lease and value.
  */
 final class HistoryRecord {
     private static final int PUT_1 = 0x10;
@@ -31,10 +31,10 @@ final class HistoryRecord {
     }
 
     /**
-     * Decodes a record; a deletion has version 0.
+     * Decodes a record. A tombstone has version 0.
      *
-     * @param withValue false leaves the value empty
-     * @throws IllegalArgumentException if it is no such record
+     * @param withValue whether to decode the value; if false, it is left empty
+     * @throws IllegalArgumentException if the record is malformed
      */
     static KeyValue decode(long revision, Bytes record, boolean withValue) {
         ByteReader reader = new ByteReader(record);

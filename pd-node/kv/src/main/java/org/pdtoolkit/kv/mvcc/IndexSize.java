@@ -1,10 +1,10 @@
 package org.pdtoolkit.kv.mvcc;
 
 /**
- * What the index of the key space holds in memory.
+ * The size of the in-memory key index.
  *
- * @param keys with a history, deleted ones too until compaction forgets them
- * @param keyBytes of those keys
- * @param versions changes that are still readable
+ * @param keys number of keys, including deleted keys that are not yet compacted
+ * @param keyBytes total size of those keys
+ * @param versions number of versions that are not yet compacted
  */
 public record IndexSize(long keys, long keyBytes, long versions) {}

@@ -7,26 +7,26 @@ import org.pdtoolkit.kv.KeyRange;
 
 /**
  * Immutable ordered map from key to its newest {@link Version}: an AVL tree with path copying. Each
- * node counts the live keys below it, so that the size of a range is known without a walk.
+ * node counts the live keys in its subtree, so a range can be counted without traversing it.
  *
  * <p>Thread: any.
  */
 public final class KeyIndex {
     public static final KeyIndex EMPTY = new KeyIndex(null);
 
-    /** Takes the keys of a walk in order; returns whether to go on. */
+    /** Visits keys in order. Returns false to stop the traversal. */
     @FunctionalInterface
     public interface Visitor {
         boolean visit(Bytes key, Version newest);
     }
 
-    /** Names the next version of a key. */
+    /** Computes the new version of a key. */
     @FunctionalInterface
     interface Change {
         Version of(Bytes key, Version newest);
     }
 
-    /** Heights of siblings differ by at most one; {@code live} counts this node and both sides. */
+    /** A tree node. {@code live} is the number of live keys in its subtree, including itself. */
     private static final class Node {
         final Bytes key;
         final Version newest;
@@ -51,7 +51,7 @@ public final class KeyIndex {
         this.root = root;
     }
 
-    /** Builds the tree of entries that are in key order. */
+    /** Builds an index from entries sorted by key. */
     static KeyIndex ofSorted(List<Map.Entry<Bytes, Version>> entries) {
         return new KeyIndex(build(entries, 0, entries.size()));
     }
@@ -69,9 +69,7 @@ public final class KeyIndex {
                 build(entries, middle + 1, until));
     }
 
-    /**
-     * The newest version of {@code key}, which may be a deletion; {@code null} if there is none.
-     */
+    /** Returns the newest version of {@code key}, possibly a tombstone, or {@code null} if none. */
     public Version find(Bytes key) {
         Node node = root;
         while (node != null) {
@@ -93,8 +91,9 @@ public final class KeyIndex {
     }
 
     /**
-     * Asks {@code change} for the newest version of each key of {@code range}, in order, which may
-     * be the one it had. One walk: a key costs the same however many there are.
+     * Returns an index in which {@code change} has been applied to each key of {@code range}, in
+     * order. {@code change} may return the existing version. Uses a single traversal, so the cost
+     * per key is constant.
      */
     KeyIndex withEach(KeyRange range, Change change) {
         if (range.isSingle()) {
@@ -106,7 +105,7 @@ public final class KeyIndex {
         return new KeyIndex(replace(root, range.key(), until, change));
     }
 
-    /** Walks the keys of {@code range} in order. An inverted range is empty. */
+    /** Visits the keys of {@code range} in order. An inverted range is empty. */
     public void visit(KeyRange range, Visitor visitor) {
         if (range.isSingle()) {
             Version newest = find(range.key());
@@ -118,12 +117,12 @@ public final class KeyIndex {
         }
     }
 
-    /** Walks all keys in order. */
+    /** Visits all keys in order. */
     public void visitAll(Visitor visitor) {
         walk(root, Bytes.EMPTY, null, visitor);
     }
 
-    /** Number of keys in {@code range} whose newest version is no deletion. */
+    /** Returns the number of keys in {@code range} whose newest version is not a tombstone. */
     public int liveCount(KeyRange range) {
         if (range.isSingle()) {
             Version newest = find(range.key());
@@ -162,7 +161,7 @@ public final class KeyIndex {
         return passed || walk(node.right, from, until, visitor);
     }
 
-    /** The keys stay, so the tree keeps its shape. */
+    /** Replaces versions in a range. The keys do not change, so no rebalancing is needed. */
     private static Node replace(Node node, Bytes from, Bytes until, Change change) {
         if (node == null) {
             return null;
@@ -211,7 +210,8 @@ public final class KeyIndex {
     }
 
     /**
-     * A node with the entry of {@code entry} over two sides whose heights differ by at most two.
+     * Builds a balanced node from {@code entry} and two subtrees whose heights differ by at most
+     * two.
      */
     private static Node balance(Node entry, Node left, Node right) {
         int lean = height(left) - height(right);
@@ -238,7 +238,7 @@ public final class KeyIndex {
         return new Node(entry.key, entry.newest, left, right);
     }
 
-    /** Checks the whole tree; for tests. */
+    /** Verifies the order and balance of the whole tree; for tests. */
     void verify() {
         verify(root, null, null);
     }
@@ -253,7 +253,12 @@ public final class KeyIndex {
         boolean balanced = Math.abs(height(node.left) - height(node.right)) <= 1;
         if (!ordered || !balanced) {
             throw new IllegalStateException(
-                    "index at " + node.key + ": ordered=" + ordered + " balanced=" + balanced);
+                    "key index invariant violated at "
+                            + node.key
+                            + ": ordered="
+                            + ordered
+                            + " balanced="
+                            + balanced);
         }
         verify(node.left, after, node.key);
         verify(node.right, node.key, before);

@@ -3,9 +3,9 @@ package org.pdtoolkit.kv.mvcc;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * A key that changed its lease.
+ * A change of the lease that a key is attached to.
  *
- * @param from lease it leaves, 0 for none
- * @param to lease it hangs on now, 0 for none
+ * @param from the old lease id, or 0
+ * @param to the new lease id, or 0
  */
 public record LeaseMove(Bytes key, long from, long to) {}

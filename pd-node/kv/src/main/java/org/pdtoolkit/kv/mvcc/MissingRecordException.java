@@ -1,12 +1,12 @@
 package org.pdtoolkit.kv.mvcc;
 
-/** The record of a version is not in the view: compacted in between, or damage. */
+/** Thrown when a version's record is missing, because of concurrent compaction or corruption. */
 final class MissingRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     MissingRecordException(RevisionId id) {
         super(
-                "no history record of revision " + id.revision() + "/" + id.sub(),
+                "missing history record for revision " + id.revision() + "/" + id.sub(),
                 null,
                 false,
                 false);

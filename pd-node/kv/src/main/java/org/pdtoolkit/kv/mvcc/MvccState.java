@@ -1,10 +1,10 @@
 package org.pdtoolkit.kv.mvcc;
 
 /**
- * The key space after one revision. Immutable but for what compaction cuts off.
+ * The key space at one revision. Immutable, except that compaction unlinks old versions.
  *
- * @param revision newest revision, from 1
- * @param compactRevision oldest readable revision, -1 before the first compaction
+ * @param revision the current revision, starting at 1
+ * @param compactRevision the oldest readable revision, or -1 before the first compaction
  */
 public record MvccState(long revision, long compactRevision, KeyIndex index) {
     static final long FIRST_REVISION = 1;

@@ -14,16 +14,16 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The key space of this member: publishes states, serves consistent reads, stages commits.
+ * This member's MVCC key space. Serves consistent reads, and stages and publishes commits.
  *
- * <p>A commit is {@link #begin} (changes), {@link #stage} (into a batch), the caller's commit of
- * that batch, {@link #publish}. Until the last step nothing has changed, so a failed commit leaves
- * the memory as it was.
+ * <p>To commit, the caller calls {@link #begin}, makes changes, calls {@link #stage} to write them
+ * into a batch, commits the batch, and calls {@link #publish}. Memory changes only in the last
+ * step, so a failed commit has no effect.
  *
- * <p>Thread: {@link #state} and {@link #read} any; everything else apply.
+ * <p>Thread: any for {@link #state} and {@link #read}; otherwise apply.
  */
 public final class MvccStore {
-    /** {@code META} key of the compact revision. Absent: never compacted. */
+    /** {@code META} key of the compact revision; absent before the first compaction. */
     static final Bytes COMPACT_KEY = Bytes.utf8("kv/compact");
 
     /** A commit that is staged and not yet published. */
@@ -38,7 +38,7 @@ public final class MvccStore {
             this.step = step;
         }
 
-        /** Revision after the commit. */
+        /** Returns the revision after the commit. */
         public long revision() {
             return state.revision();
         }
@@ -51,13 +51,13 @@ public final class MvccStore {
     private volatile MvccState state;
     private volatile IndexSize size;
 
-    /** Odd while the content is being replaced: a read across a change of it starts again. */
+    /** Odd while a snapshot is being installed. A read retries if this changed while it ran. */
     private volatile int generation;
 
     /**
      * Loads the key space.
      *
-     * @param compactionStepRecords most records that compaction deletes with one commit
+     * @param compactionStepRecords maximum number of records that compaction deletes per commit
      */
     public MvccStore(OrderedStore store, int compactionStepRecords) {
         this.store = store;
@@ -69,14 +69,14 @@ public final class MvccStore {
         return state;
     }
 
-    /** Thread: any. */
+    /** Returns the size of the in-memory index. Thread: any. */
     public IndexSize size() {
         return size;
     }
 
     /**
-     * Runs {@code reader} over one consistent state. It may run more than once and must have no
-     * effect but its result. May block on the store, and while a snapshot is being installed.
+     * Runs {@code reader} on a consistent state. It may be retried, so it must have no side
+     * effects. May block on disk I/O, and while a snapshot is being installed.
      */
     public <T> T read(Function<StoreView, T> reader) {
         while (true) {
@@ -117,16 +117,17 @@ public final class MvccStore {
     }
 
     /**
-     * Writes the changes of {@code txn}, and the next step of compaction, into {@code batch}.
+     * Writes the changes of {@code txn} and the next compaction step into {@code batch}.
      *
-     * @param compactRevision new compact revision, or the present one
+     * @param compactRevision the new compact revision, or the current one
      */
     public Staged stage(WriteTxn txn, long compactRevision, Batch batch) {
         txn.stage(batch);
         if (compactRevision != state.compactRevision()) {
             batch.put(Space.META, COMPACT_KEY, Bytes.ofLong(compactRevision));
         }
-        // By the published mark, not the new one: see the package description.
+        // Use the published compact revision, so that readers can detect deletions (see
+        // package-info).
         Compactor.Step step =
                 compactor.plan(txn.index(), state.compactRevision(), compactionStepRecords, batch);
         return new Staged(new MvccState(txn.revision(), compactRevision, step.index()), txn, step);
@@ -144,14 +145,14 @@ public final class MvccStore {
         size = compactor.size();
     }
 
-    /** Whether compaction has records left to delete. */
+    /** Returns whether compaction has records left to delete. */
     public boolean compactionDue() {
         return compactor.due(state.compactRevision());
     }
 
     /**
-     * Loads the key space again after {@code replacement} has replaced the content of the store.
-     * Readers wait meanwhile.
+     * Runs {@code replacement}, which replaces the store's content, and reloads the key space.
+     * Readers block meanwhile.
      */
     public void replace(Runnable replacement) {
         synchronized (reloading) {
@@ -201,7 +202,8 @@ public final class MvccStore {
         try {
             return mark == null ? MvccState.NEVER_COMPACTED : mark.toLong();
         } catch (IllegalArgumentException e) {
-            throw new StorageException.Corrupt("record " + COMPACT_KEY + ": " + e.getMessage());
+            throw new StorageException.Corrupt(
+                    "invalid record " + COMPACT_KEY + ": " + e.getMessage());
         }
     }
 }

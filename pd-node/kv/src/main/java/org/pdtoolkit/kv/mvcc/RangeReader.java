@@ -13,13 +13,15 @@ import org.pdtoolkit.kv.Op.SortTarget;
 import org.pdtoolkit.kv.OpResult;
 
 /**
- * Answers range requests: filters, order, limit and counts of etcd's Range. Works on the index and
- * reads only the values that the answer, or sorting by value, needs.
+ * Executes range requests with the filters, sorting, limit and count of etcd's Range. Works on the
+ * index, and reads values only if the response or the sort order needs them.
  *
- * <p>Thread: any; no state.
+ * <p>Thread: any; stateless.
  */
 public final class RangeReader {
-    /** Objects that a pair of an answer takes beside its value, its message counted. */
+    /**
+     * Estimated memory per returned pair, excluding the value but including its response message.
+     */
     private static final int PAIR_BYTES = 256;
 
     private record Entry(Bytes key, Version version, Bytes value) {
@@ -31,7 +33,9 @@ public final class RangeReader {
             return ReadView.pair(key, version, withValue(view).value());
         }
 
-        /** As etcd answers from 3.7 on: no value, and no lease unless values were read anyway. */
+        /**
+         * Returns a keys-only pair. As in etcd 3.7, the lease is set only if the value was read.
+         */
         KeyValue toKey() {
             long lease = value == null ? 0 : version.lease();
             return new KeyValue(
@@ -47,7 +51,7 @@ public final class RangeReader {
     private RangeReader() {}
 
     /**
-     * Reads {@code range} at its revision, or at the newest if that is 0 or less.
+     * Reads {@code range} at its revision, or at the current one if that is 0 or less.
      *
      * @throws KvException FUTURE_REVISION, COMPACTED, ANSWER_TOO_LARGE
      */
@@ -67,7 +71,7 @@ public final class RangeReader {
         }
         boolean whole = filters(range) || sorts(range);
         boolean limited = range.limit() > 0 && range.limit() < Integer.MAX_VALUE;
-        // One more than asked for tells whether there are more.
+        // Fetch one extra key to find out whether there are more.
         long wanted = limited && !whole ? range.limit() + 1 : Long.MAX_VALUE;
         List<Entry> entries = new ArrayList<>();
         long[] seen = {0};
@@ -121,12 +125,12 @@ public final class RangeReader {
                 && (range.maxCreate() == 0 || version.createRevision() <= range.maxCreate());
     }
 
-    /** Whether the answer is in another order than the index. */
+    /** Returns whether the requested order differs from the index order. */
     private static boolean sorts(Op.Range range) {
         return range.sortTarget() != SortTarget.KEY || range.sortOrder() == SortOrder.DESCEND;
     }
 
-    /** Sorts so that equal elements keep key order, descending too. */
+    /** Sorts stably: equal elements stay in key order, even in a descending sort. */
     private static List<Entry> sort(ReadView view, Op.Range range, List<Entry> entries) {
         Comparator<Entry> ascending =
                 switch (range.sortTarget()) {

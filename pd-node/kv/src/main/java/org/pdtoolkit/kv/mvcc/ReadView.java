@@ -4,35 +4,38 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 
 /**
- * The key space as one reader sees it.
+ * One reader's consistent view of the key space.
  *
- * <p>Thread: the reader's.
+ * <p>Not thread-safe.
  */
 public interface ReadView {
-    /** Newest visible revision; within a transaction that has written, the one it makes. */
+    /**
+     * Returns the newest visible revision. In a transaction that has written, this is its new
+     * revision.
+     */
     long revision();
 
-    /** Oldest readable revision. */
+    /** Returns the oldest readable revision. */
     long compactRevision();
 
     KeyIndex index();
 
-    /** Value of a live {@code version}. */
+    /** Returns the value of a live {@code version}. */
     Bytes value(Version version);
 
     /**
-     * Tells that an answer will take {@code bytes} more of memory, beside the values read.
+     * Counts {@code bytes} of response memory, in addition to the values read.
      *
-     * @throws org.pdtoolkit.kv.KvException ANSWER_TOO_LARGE if this view has a bound for that
+     * @throws org.pdtoolkit.kv.KvException ANSWER_TOO_LARGE if this exceeds the view's limit
      */
     default void charge(long bytes) {}
 
-    /** The full pair of a live {@code version} of {@code key}. */
+    /** Returns the key-value pair for a live {@code version} of {@code key}. */
     default KeyValue pair(Bytes key, Version version) {
         return pair(key, version, value(version));
     }
 
-    /** The pair with {@code value} in place of the stored one. */
+    /** Returns the pair with {@code value} in place of the stored value. */
     static KeyValue pair(Bytes key, Version version, Bytes value) {
         return new KeyValue(
                 key,

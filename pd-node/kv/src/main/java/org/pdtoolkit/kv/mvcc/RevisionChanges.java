@@ -4,9 +4,10 @@ import java.util.List;
 import org.pdtoolkit.kv.KeyValue;
 
 /**
- * What one revision changed.
+ * The changes of one revision.
  *
- * @param changes in order of execution; a deletion has version 0, its key and its mod revision
+ * @param changes the changes in execution order; a deletion has version 0 and only a key and mod
+ *     revision
  */
 public record RevisionChanges(long revision, List<KeyValue> changes) {
     public RevisionChanges {

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Names one change: the revision of its transaction and its place in it. As a key of the {@code
- * HISTORY} space: 8 and 4 bytes, big endian, so that the store keeps changes in order.
+ * Identifies a change by the revision of its transaction and its position in it. Encoded as a
+ * {@code HISTORY} key of 8 + 4 big-endian bytes, so that the store keeps changes in order.
  *
- * @param revision from 2
- * @param sub from 0
+ * @param revision the main revision, starting at 2
+ * @param sub the position in the transaction, starting at 0
  */
 record RevisionId(long revision, int sub) {
     private static final int SIZE_BYTES = Long.BYTES + Integer.BYTES;
@@ -18,7 +18,9 @@ record RevisionId(long revision, int sub) {
     }
 
     /**
-     * @throws IllegalArgumentException if {@code key} is no such key
+     * Decodes a {@code HISTORY} key.
+     *
+     * @throws IllegalArgumentException if {@code key} has the wrong length
      */
     static RevisionId fromKey(Bytes key) {
         if (key.size() != SIZE_BYTES) {

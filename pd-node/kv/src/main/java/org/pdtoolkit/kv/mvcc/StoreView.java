@@ -13,10 +13,10 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * A published state together with a store view opened when first needed, and so not older than the
- * state.
+ * A published state together with a storage view. The view is opened lazily, so it is never older
+ * than the state.
  *
- * <p>Thread: the reader's.
+ * <p>Not thread-safe.
  */
 public final class StoreView implements ReadView, AutoCloseable {
     private final MvccState state;
@@ -44,7 +44,7 @@ public final class StoreView implements ReadView, AutoCloseable {
         return state.index();
     }
 
-    /** Bounds what is read through this view from now on. */
+    /** Limits the number of bytes that later reads through this view may return. */
     public StoreView limit(long bytes) {
         bytesLeft = bytes;
         return this;
@@ -66,8 +66,8 @@ public final class StoreView implements ReadView, AutoCloseable {
     }
 
     /**
-     * The pair of {@code key} before {@code revision}; {@code null} if there was none, or if that
-     * is compacted.
+     * Returns the pair of {@code key} just before {@code revision}, or {@code null} if the key did
+     * not exist or that revision is compacted.
      */
     public KeyValue previous(Bytes key, long revision) {
         Version newest = revision - 1 < compactRevision() ? null : index().find(key);
@@ -75,7 +75,10 @@ public final class StoreView implements ReadView, AutoCloseable {
         return before == null ? null : pair(key, before);
     }
 
-    /** Where {@link #history} stops, whichever is reached first; at least one revision is read. */
+    /**
+     * Limits for {@link #history}, which stops at the first one reached but reads at least one
+     * revision.
+     */
     public record HistoryBounds(int revisionsMax, long bytesMax, int recordsMax) {
         boolean reached(int revisions, long bytes, int records) {
             return revisions >= revisionsMax || bytes >= bytesMax || records >= recordsMax;
@@ -85,11 +88,11 @@ public final class StoreView implements ReadView, AutoCloseable {
     /**
      * Reads whole revisions in {@code [from, until)}.
      *
-     * @param from not below the compact revision
-     * @param until at most one past the newest revision
-     * @param wanted keys whose changes are of interest
-     * @param bounds number of revisions with a wanted change, sum of the sizes of wanted keys and
-     *     values, number of records wanted or not
+     * @param from at least the compact revision
+     * @param until at most the current revision plus one
+     * @param wanted selects the keys whose changes are returned
+     * @param bounds limits on matching revisions, on the size of matching keys and values, and on
+     *     all records scanned
      */
     public HistoryPage history(
             long from, long until, Predicate<Bytes> wanted, HistoryBounds bounds) {
@@ -126,7 +129,7 @@ public final class StoreView implements ReadView, AutoCloseable {
         return new HistoryPage(revisions, until);
     }
 
-    /** The stored changes of revisions {@code from} to before {@code until}, in order. */
+    /** Returns the history records of the revisions in {@code [from, until)}, in order. */
     Iterator<OrderedStore.Pair> records(long from, long until) {
         return view().scan(
                         Space.HISTORY,
@@ -163,7 +166,7 @@ public final class StoreView implements ReadView, AutoCloseable {
             return RevisionId.fromKey(record.key());
         } catch (IllegalArgumentException e) {
             throw new StorageException.Corrupt(
-                    "history key " + record.key() + ": " + e.getMessage());
+                    "invalid history key " + record.key() + ": " + e.getMessage());
         }
     }
 
@@ -173,7 +176,7 @@ public final class StoreView implements ReadView, AutoCloseable {
             return HistoryRecord.decode(id.revision(), record.value(), withValue);
         } catch (IllegalArgumentException e) {
             throw new StorageException.Corrupt(
-                    "history record of revision "
+                    "invalid history record at revision "
                             + id.revision()
                             + "/"
                             + id.sub()

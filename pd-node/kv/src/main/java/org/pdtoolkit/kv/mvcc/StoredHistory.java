@@ -6,7 +6,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The history as it lies in a store, for tools that work on one that no machine has open.
+ * Reads and creates raw history records, for offline tools that work without a state machine.
  *
  * <p>Thread: any.
  */
@@ -17,9 +17,9 @@ public final class StoredHistory {
     private StoredHistory() {}
 
     /**
-     * One change, without its value; a deletion has version 0.
+     * Decodes a history record without its value. A deletion has version 0.
      *
-     * @throws StorageException.Corrupt for a pair that is none
+     * @throws StorageException.Corrupt if the record is malformed
      */
     public static KeyValue change(OrderedStore.Pair record) {
         return StoreView.decode(record, false);
@@ -30,7 +30,7 @@ public final class StoredHistory {
         return StoreView.decode(record, true).value();
     }
 
-    /** Returns the record of a put with another value. */
+    /** Returns a copy of a put record with a different value. */
     public static OrderedStore.Pair withValue(OrderedStore.Pair record, Bytes value) {
         // The value is the last field of a record.
         byte[] bytes = record.value().toArray();
@@ -39,15 +39,15 @@ public final class StoredHistory {
     }
 
     /**
-     * A record of {@code HISTORY} that makes this the newest revision and changes nothing: the
-     * deletion of the empty key, which no request can name.
+     * Returns a {@code HISTORY} record that makes {@code revision} the current revision without
+     * changing any data: a tombstone for the empty key, which no request can use.
      */
     public static OrderedStore.Pair mark(long revision) {
         return new OrderedStore.Pair(
                 new RevisionId(revision, 0).toKey(), HistoryRecord.ofTombstone(Bytes.EMPTY));
     }
 
-    /** The pair of {@code META} that makes this the oldest readable revision. */
+    /** Returns the {@code META} record that sets the compact revision. */
     public static OrderedStore.Pair compacted(long revision) {
         return new OrderedStore.Pair(MvccStore.COMPACT_KEY, Bytes.ofLong(revision));
     }

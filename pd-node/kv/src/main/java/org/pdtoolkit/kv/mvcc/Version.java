@@ -1,9 +1,9 @@
 package org.pdtoolkit.kv.mvcc;
 
 /**
- * One change of one key; the versions of a key form a chain from the newest to the oldest.
+ * One version of a key. The versions of a key form a linked list from newest to oldest.
  *
- * <p>Thread: the apply thread makes and cuts, any thread reads.
+ * <p>Thread: the apply thread creates and unlinks versions; any thread may read them.
  */
 public final class Version {
     private final long revision;
@@ -12,7 +12,7 @@ public final class Version {
     private final long lease;
     private final int sub;
 
-    /** Volatile: who sees a cut chain must also see the compact revision that allowed it. */
+    /** Volatile, so that a reader that sees a truncated list also sees the new compact revision. */
     private volatile Version older;
 
     private Version(
@@ -46,7 +46,7 @@ public final class Version {
         return createRevision;
     }
 
-    /** 1 at creation, one more with each put; 0 for a deletion. */
+    /** Returns the version: 1 at creation, incremented by each put, and 0 for a tombstone. */
     public long version() {
         return version;
     }
@@ -55,7 +55,7 @@ public final class Version {
         return lease;
     }
 
-    /** Whether this is a put, not a deletion. */
+    /** Returns true for a put and false for a tombstone. */
     public boolean live() {
         return version != 0;
     }
@@ -69,8 +69,8 @@ public final class Version {
     }
 
     /**
-     * The pair in force at {@code revision}, or {@code null} if the key did not exist. Walks the
-     * chain: the price is the number of changes of this key since then.
+     * Returns the version visible at {@code revision}, or {@code null} if the key did not exist.
+     * Takes time linear in the number of later changes to the key.
      */
     public Version liveAt(long revision) {
         Version found = this;

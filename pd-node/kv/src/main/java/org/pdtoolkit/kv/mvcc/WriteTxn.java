@@ -13,11 +13,11 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Changes of one revision under way. Reads see what was written before. Nothing outside changes
- * until {@link MvccStore} publishes the outcome; a transaction may just be dropped.
+ * A write transaction that builds one revision and reads its own writes. Its changes are invisible
+ * until {@link MvccStore} publishes them, so it can simply be discarded.
  *
- * <p>Thread: apply. Values of earlier revisions are read through one store view, opened when first
- * needed; hence {@link #close}.
+ * <p>Thread: apply. Older values are read through a lazily opened storage view, which {@link
+ * #close} releases.
  */
 public final class WriteTxn implements ReadView, AutoCloseable {
     private final MvccState base;
@@ -28,7 +28,7 @@ public final class WriteTxn implements ReadView, AutoCloseable {
     private final List<KeyValue> changes = new ArrayList<>();
     private final List<LeaseMove> leaseMoves = new ArrayList<>();
 
-    /** Versions made here, in order: parallel to {@link #changes}. */
+    /** The versions created by this transaction, parallel to {@link #changes}. */
     private final List<Version> versions = new ArrayList<>();
 
     private int puts;
@@ -66,7 +66,7 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         try {
             return StoreView.value(view, version);
         } catch (MissingRecordException e) {
-            // Nothing is compacted while the apply thread is here: this is damage.
+            // Compaction runs on this thread and cannot interfere, so this is corruption.
             throw new StorageException.Corrupt(e.getMessage());
         }
     }
@@ -89,10 +89,10 @@ public final class WriteTxn implements ReadView, AutoCloseable {
     }
 
     /**
-     * Deletes the live keys of {@code range}.
+     * Deletes the live keys in {@code range}.
      *
-     * @param removed hears of each with its last version, in key order
-     * @return how many
+     * @param removed called with each deleted key and its last version, in key order
+     * @return the number of deleted keys
      */
     public int delete(KeyRange range, BiConsumer<Bytes, Version> removed) {
         deletes++;
@@ -130,22 +130,22 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         }
     }
 
-    /** What changed so far, in order; see {@link RevisionChanges}. */
+    /** Returns the changes so far, in order; see {@link RevisionChanges}. */
     public List<KeyValue> changes() {
         return changes;
     }
 
-    /** Puts so far. */
+    /** Returns the number of puts so far. */
     public int puts() {
         return puts;
     }
 
-    /** Deletions so far, also those that found nothing. */
+    /** Returns the number of deletes so far, including those that matched no key. */
     public int deletes() {
         return deletes;
     }
 
-    /** Keys that changed their lease, in order. */
+    /** Returns the changes of lease attachments, in order. */
     public List<LeaseMove> leaseMoves() {
         return leaseMoves;
     }

@@ -16,10 +16,10 @@ import org.pdtoolkit.kv.mvcc.Version;
 import org.pdtoolkit.kv.mvcc.WriteTxn;
 
 /**
- * Executes operations. A refusal leaves the transaction without any change: everything that can
- * fail is checked before the first write.
+ * Executes KV operations. All checks run before the first write, so a rejected operation leaves the
+ * transaction unchanged.
  *
- * <p>Thread: that of the transaction or view; no state.
+ * <p>Stateless; runs on the thread that owns the transaction or view.
  */
 public final class Executor {
     private Executor() {}
@@ -27,12 +27,12 @@ public final class Executor {
     /**
      * Executes {@code op} within {@code txn}.
      *
-     * @param leaseExists whether a lease of that id can take keys
+     * @param leaseExists tests whether a lease id exists
      * @throws KvException KEY_NOT_FOUND, LEASE_NOT_FOUND, COMPACTED, FUTURE_REVISION
      */
     public static OpResult execute(WriteTxn txn, Op op, LongPredicate leaseExists) {
         if (op instanceof Op.Put put) {
-            // Alone the lease is looked up first, in a transaction last; so does etcd.
+            // As in etcd, a standalone put checks the lease first, and a put in a transaction last.
             requireLease(put, leaseExists);
             requirePrevious(txn, put);
             return put(txn, put);
@@ -49,10 +49,10 @@ public final class Executor {
     }
 
     /**
-     * Executes a transaction of ranges.
+     * Executes a read-only transaction.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION
-     * @throws IllegalArgumentException if {@code txn} holds anything else
+     * @throws IllegalArgumentException if {@code txn} contains operations other than ranges
      */
     public static OpResult.Txn read(ReadView view, Op.Txn txn) {
         if (!OpCheck.readOnly(txn)) {
@@ -81,7 +81,7 @@ public final class Executor {
         if (revision > view.revision()) {
             throw new KvException(KvError.FUTURE_REVISION);
         }
-        // Unlike in a range of its own, a negative revision does not mean the newest.
+        // Unlike in a standalone range, a negative revision does not mean the current one.
         if (revision < 0 || (revision != 0 && revision < view.compactRevision())) {
             throw new KvException(KvError.COMPACTED);
         }
@@ -100,7 +100,7 @@ public final class Executor {
     }
 
     /**
-     * @param txn {@code view} if it takes writes, else {@code null}
+     * @param txn the same object as {@code view} if it is writable, otherwise {@code null}
      */
     private static OpResult.Txn run(ReadView view, WriteTxn txn, TxnPath path) {
         List<OpResult> responses = new ArrayList<>(path.branch().size());

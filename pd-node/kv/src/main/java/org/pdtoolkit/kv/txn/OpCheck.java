@@ -10,24 +10,24 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 
 /**
- * Checks of a request that need no state, made before it is proposed. Limits are local settings, so
- * none of this may be repeated when a command is applied: members would disagree.
+ * Stateless validation of a request before it is proposed. These checks must not run when a command
+ * is applied, because the limits are local settings and members could diverge.
  *
- * <p>Thread: any; no state.
+ * <p>Thread: any.
  */
 public final class OpCheck {
     /**
-     * Deepest nesting of transactions, whatever the limit of operations; its default allows 129.
+     * Maximum nesting depth of transactions, regardless of the op limit, whose default allows 129.
      */
     public static final int DEPTH_MAX = 256;
 
     private OpCheck() {}
 
     /**
-     * Refuses a malformed request.
+     * Validates a request.
      *
-     * @param txnOpsMax most entries of each list of a transaction; an inner one gets what its
-     *     parent's longest list leaves over
+     * @param txnOpsMax maximum length of each list in a transaction; for a nested transaction, it
+     *     is reduced by the length of the parent's longest list
      * @throws KvException KEY_EMPTY, VALUE_PROVIDED, LEASE_PROVIDED, TOO_MANY_OPS, DUPLICATE_KEY
      */
     public static void check(Op op, int txnOpsMax) {
@@ -38,12 +38,12 @@ public final class OpCheck {
         }
     }
 
-    /** Whether {@code txn} holds ranges only, so that it need not be replicated. */
+    /** Returns whether {@code txn} contains only ranges and so needs no replication. */
     public static boolean readOnly(Op.Txn txn) {
         return allRanges(txn.success()) && allRanges(txn.failure());
     }
 
-    /** Whether a read-only {@code txn} may be answered from local state. */
+    /** Returns whether a read-only {@code txn} may be served from local state. */
     public static boolean serializable(Op.Txn txn) {
         return allSerializable(txn.success()) && allSerializable(txn.failure());
     }
@@ -90,10 +90,10 @@ public final class OpCheck {
     }
 
     /**
-     * Keys that one branch writes. No key may be put twice, nor put and deleted, whichever comes
-     * first; but the two branches of an inner transaction exclude each other. An inner put meets
-     * the deletes of its own and the outer level and of inner transactions before its own (etcd
-     * checkIntervals).
+     * The keys written by one branch, for etcd's checkIntervals. A key must not be put twice, or
+     * both put and deleted in either order. The two branches of a nested transaction are mutually
+     * exclusive and may overlap. A nested put is checked against the deletes of its own level, the
+     * outer level, and earlier nested transactions.
      */
     private static final class Branch {
         private Set<Bytes> puts = new HashSet<>();
@@ -129,7 +129,7 @@ public final class OpCheck {
             refuseIf(puts.contains(key) || deletes.contains(key), KvError.DUPLICATE_KEY);
         }
 
-        // The smaller goes into the larger: deep nesting stays cheap.
+        // Merges the smaller set into the larger one, which keeps deep nesting cheap.
         private static Set<Bytes> union(Set<Bytes> one, Set<Bytes> other) {
             Set<Bytes> larger = one.size() >= other.size() ? one : other;
             larger.addAll(larger == one ? other : one);

@@ -3,16 +3,19 @@ package org.pdtoolkit.kv.txn;
 import java.util.List;
 import org.pdtoolkit.kv.Op;
 
-/** Space that an operation is counted to take, for the quota (etcd quota). Pure. */
+/** Estimates the storage cost of an operation for the quota check, as etcd does. */
 public final class OpCost {
-    /** What a key takes beside itself and its value. */
+    /** Overhead per put, in addition to the key and value. */
     private static final int PUT_BYTES = 256;
 
     public static final int LEASE_BYTES = 64;
 
     private OpCost() {}
 
-    /** Bytes; of a transaction the dearer branch. 0 if it holds no put. */
+    /**
+     * Returns the cost in bytes, or 0 without puts. A transaction costs as much as its larger
+     * branch.
+     */
     public static long of(Op op) {
         if (op instanceof Op.Put put) {
             return PUT_BYTES + put.key().size() + put.value().size();

@@ -5,14 +5,11 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 
-/**
- * A set of keys given as ranges; kept as disjoint intervals. Thread: one; any, once it does not
- * change any more.
- */
+/** A set of keys, stored as disjoint intervals. Not thread-safe while it is being modified. */
 public final class RangeSet {
     private static final Bytes ZERO = Bytes.wrap(new byte[] {0});
 
-    /** From the first key of an interval to the first key after it, or EMPTY for no end. */
+    /** Maps the start of each interval to its exclusive end, which is EMPTY if unbounded. */
     private final TreeMap<Bytes, Bytes> intervals = new TreeMap<>();
 
     public void add(KeyRange range) {
@@ -32,7 +29,7 @@ public final class RangeSet {
         return below != null && before(key, below.getValue());
     }
 
-    /** Whether every key of {@code range} is in; no range without keys is. */
+    /** Returns whether the set contains every key of {@code range}. False for an empty range. */
     public boolean containsAll(KeyRange range) {
         if (range.isSingle()) {
             return contains(range.key());
@@ -69,7 +66,7 @@ public final class RangeSet {
         intervals.put(start, end);
     }
 
-    /** Whether {@code key} lies before {@code end}, where EMPTY is past everything. */
+    /** Returns whether {@code key} is before {@code end}, where EMPTY means unbounded. */
     private static boolean before(Bytes key, Bytes end) {
         return end.isEmpty() || (!key.isEmpty() && key.compareTo(end) < 0);
     }

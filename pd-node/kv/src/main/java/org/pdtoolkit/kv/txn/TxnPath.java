@@ -9,11 +9,11 @@ import org.pdtoolkit.kv.mvcc.ReadView;
 import org.pdtoolkit.kv.mvcc.Version;
 
 /**
- * Which way a transaction goes: decided as a whole, inner transactions included, before any of it
- * runs.
+ * The branches that a transaction and its nested transactions take. All compares are evaluated
+ * before any operation runs.
  *
- * @param branch operations to run
- * @param inner paths of the transactions in {@code branch}, in order
+ * @param branch the operations to run
+ * @param inner the paths of the nested transactions in {@code branch}, in order
  */
 record TxnPath(boolean succeeded, List<Op> branch, List<TxnPath> inner) {
 
@@ -64,7 +64,7 @@ record TxnPath(boolean succeeded, List<Op> branch, List<TxnPath> inner) {
         return holds(compare.relation(), order);
     }
 
-    /** A missing key has all numbers 0, and no value that could compare in any way. */
+    /** For a missing key all numeric targets are 0, and every value comparison is false. */
     private static boolean holdsForMissing(Compare compare) {
         return compare.target() != Compare.Target.VALUE
                 && holds(compare.relation(), Long.compare(0, compare.number()));

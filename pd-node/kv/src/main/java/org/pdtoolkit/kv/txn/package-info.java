@@ -1,8 +1,7 @@
 /**
- * What requests mean: shape checks before a request is proposed, and its execution when it is
- * applied or read.
+ * Validates requests before they are proposed, and executes them when they are applied or read.
  *
  * <p>Start with {@link org.pdtoolkit.kv.txn.Executor}. May import the root package and {@code
- * mvcc}. Source of the semantics: etcd v3rpc (checks) and apply (execution).
+ * mvcc}. The semantics follow etcd's v3rpc (validation) and apply (execution) packages.
  */
 package org.pdtoolkit.kv.txn;

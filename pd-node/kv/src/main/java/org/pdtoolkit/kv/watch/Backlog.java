@@ -6,8 +6,8 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.mvcc.RevisionChanges;
 
 /**
- * Revisions that were published and not yet delivered. They stay in memory as long as they are few;
- * when they become too many all are forgotten, and the hub has to read them from history.
+ * A bounded in-memory queue of published revisions that are not yet delivered. On overflow all of
+ * them are dropped, and the hub reads them from the history instead.
  *
  * <p>Thread: any.
  */
@@ -18,14 +18,14 @@ final class Backlog {
     private final ArrayDeque<RevisionChanges> revisions = new ArrayDeque<>();
     private long bytes;
 
-    /** Last revision that was forgotten and is not delivered; 0 if there is none. */
+    /** The last revision that was dropped and is not yet delivered, or 0. */
     private long forgotten;
 
     synchronized boolean isEmpty() {
         return revisions.isEmpty() && forgotten == 0;
     }
 
-    /** Takes the next revision. */
+    /** Appends the next revision. */
     synchronized void add(long revision, List<KeyValue> changes) {
         revisions.add(new RevisionChanges(revision, changes));
         bytes += size(changes);
@@ -34,19 +34,19 @@ final class Backlog {
         }
     }
 
-    /** Leaves everything up to {@code revision} to history. */
+    /** Drops the queue. Revisions up to {@code revision} must then be read from the history. */
     synchronized void forget(long revision) {
         forgotten = revision;
         revisions.clear();
         bytes = 0;
     }
 
-    /** Up to which revision history has what is to be delivered next; 0 if memory has it. */
+    /** Returns the last revision that must be read from the history, or 0 if there is none. */
     synchronized long forgotten() {
         return forgotten;
     }
 
-    /** The oldest revision, {@code null} if there is none. */
+    /** Returns the oldest queued revision, or {@code null} if the queue is empty. */
     synchronized RevisionChanges first() {
         return revisions.peek();
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The watches that have history to catch up with. They are served in groups, so that one walk over
- * a piece of history does for many: each group is the watch whose turn it is and those nearest to
- * it ahead. Turns go round, so that none waits for ever behind others that start further back.
+ * The watchers that must catch up from the history (etcd's unsynced watchers). They are served in
+ * groups that share one history scan. A group consists of the next watcher in round-robin order and
+ * those just ahead of it in revision, so watchers that start further back cannot starve the others.
  *
- * <p>Thread: under the hub's monitor.
+ * <p>Guarded by the hub's monitor.
  */
 final class LaggingWatchers {
     private final LinkedHashSet<Watcher> turns = new LinkedHashSet<>();
@@ -35,7 +35,9 @@ final class LaggingWatchers {
         return turns.isEmpty();
     }
 
-    /** Takes out the next group, by ascending next revision; empty if there is none. */
+    /**
+     * Removes and returns the next group, sorted by next revision; empty if no watcher is lagging.
+     */
     List<Watcher> take(int max) {
         List<Watcher> group = new ArrayList<>();
         if (!turns.isEmpty()) {

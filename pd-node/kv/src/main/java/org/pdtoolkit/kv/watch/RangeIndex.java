@@ -8,11 +8,11 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 
 /**
- * Watches of key ranges, found by a key in time in the logarithm of all ranges and the number of
- * those that hold it: a search tree by first key in which each node knows the latest end below it,
- * kept flat by random heap priorities (a treap).
+ * Interval tree of range watchers, implemented as a treap. Nodes are ordered by start key and store
+ * the maximum end of their subtree. Lookup time is logarithmic in the number of ranges and grows
+ * with the number of matches.
  *
- * <p>Thread: the caller's care.
+ * <p>Not thread-safe.
  */
 final class RangeIndex {
     private static final class Node {
@@ -22,7 +22,7 @@ final class RangeIndex {
         Node left;
         Node right;
 
-        /** Latest end of this node and both sides; {@code null} if one of them is open. */
+        /** Maximum range end in this subtree, or {@code null} if any range is unbounded. */
         Bytes endMax;
 
         Node(KeyRange range, long priority) {
@@ -76,7 +76,7 @@ final class RangeIndex {
         return size;
     }
 
-    /** Longest way down; for tests. */
+    /** Returns the height of the tree; for tests. */
     int depth() {
         return depth(root);
     }
@@ -89,7 +89,7 @@ final class RangeIndex {
         addAll(root, all);
     }
 
-    /** Hands over every watch whose range holds {@code key}. */
+    /** Calls {@code found} for every watcher whose range contains {@code key}. */
     void match(Bytes key, Consumer<Watcher> found) {
         match(root, key, found);
     }

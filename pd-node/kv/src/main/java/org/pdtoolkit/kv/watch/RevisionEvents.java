@@ -7,7 +7,7 @@ import org.pdtoolkit.kv.WatchListener.EventType;
 import org.pdtoolkit.kv.mvcc.MvccStore;
 import org.pdtoolkit.kv.mvcc.RevisionChanges;
 
-/** The events of one revision, made once for all watches that want them. Thread: watch. */
+/** The events of one revision, created once and shared by all matching watchers. Thread: watch. */
 final class RevisionEvents {
     private final MvccStore mvcc;
     private final long revision;
@@ -37,7 +37,7 @@ final class RevisionEvents {
         return changes.get(index);
     }
 
-    /** The event of change {@code index}, with the pair before it if {@code previous}. */
+    /** Returns the event for change {@code index}, including the previous pair if requested. */
     Event event(int index, boolean previous) {
         Event[] made = previous ? withPrevious : plain;
         if (made[index] == null) {
@@ -50,7 +50,7 @@ final class RevisionEvents {
         return made[index];
     }
 
-    /** The one event of a revision that has one change: the same list for all watches. */
+    /** Returns the shared one-element event list of a revision with a single change. */
     List<Event> only(boolean previous) {
         if (previous) {
             if (onlyWithPrevious == null) {

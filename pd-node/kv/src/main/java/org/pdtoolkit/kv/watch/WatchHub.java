@@ -22,10 +22,10 @@ import org.pdtoolkit.kv.mvcc.StoreView.HistoryBounds;
 import org.pdtoolkit.kv.watch.Watcher.State;
 
 /**
- * The open watches and the delivery of their events.
+ * Tracks the open watches and delivers their events.
  *
- * <p>All delivery is the work of one thread, the watch thread, in steps of bounded size ({@link
- * #work}); apply and the callers only leave something for it. {@link #delivered} is how far it is:
+ * <p>The watch thread does all delivery, in bounded steps ({@link #work}); other threads only queue
+ * work. {@link #delivered} marks its progress:
  *
  * <pre>
  *   history                    backlog
@@ -35,20 +35,19 @@ import org.pdtoolkit.kv.watch.Watcher.State;
  * </pre>
  *
  * <ul>
- *   <li>A SYNCED watch gets each revision as it moves from the backlog to the left of {@code
- *       delivered}.
- *   <li>A LAGGING one is brought up to {@code delivered} from history, in pages, many watches with
- *       one page, and is synced from then on.
- *   <li>A watch whose listener is not ready is SET_ASIDE with its next revision, and lags when it
- *       is resumed.
- *   <li>If apply runs ahead of delivery, the backlog is forgotten and what it held comes from
- *       history. So whatever waits is in the store and not in memory.
+ *   <li>A SYNCED watcher receives each revision as {@code delivered} advances.
+ *   <li>A LAGGING watcher catches up to {@code delivered} from pages of history, which it shares
+ *       with other lagging watchers, and then becomes SYNCED.
+ *   <li>A watcher whose listener is not ready is SET_ASIDE at its next revision, and becomes
+ *       LAGGING when it is resumed.
+ *   <li>If the apply thread runs too far ahead, the backlog is dropped and its revisions are read
+ *       from the history. This bounds the memory for undelivered events.
  * </ul>
  *
- * <p>A watch is over when its next revision has been compacted before it was read.
+ * <p>A watch is closed if its next revision is compacted before it was read.
  *
- * <p>Locks: the monitor guards the sets of watches and {@code delivered}; apply takes it for the
- * time of a look-up. No listener is called, and the store is not read, under it.
+ * <p>The monitor guards the watcher sets and {@code delivered}. The apply thread holds it only for
+ * a lookup. It is never held while calling a listener or reading the store.
  */
 public final class WatchHub {
     private static final int GROUP_MAX = 512;
@@ -65,12 +64,12 @@ public final class WatchHub {
     private long opened;
     private int open;
 
-    /** Every synced watch has been given, or is being given, everything up to here. */
+    /** All events up to this revision have been, or are being, delivered to the synced watchers. */
     private long delivered;
 
     /**
-     * Up to here history is being read for the watches that were synced before. A watcher that
-     * comes meanwhile lags, so that it misses nothing of what was read without it.
+     * The last revision of a history read in progress for the synced watchers, or 0. A new watcher
+     * that starts at or before it is lagging, because the read does not include its keys.
      */
     private long reading;
 
@@ -84,8 +83,8 @@ public final class WatchHub {
     // ---- from any thread ----------------------------------------------------------------------
 
     /**
-     * Sets what to call when there is {@link #work}. It must not block, and may be called when
-     * there is none. Thread: before anything else.
+     * Sets the callback that signals pending {@link #work}. It must not block and may be called
+     * spuriously. Set it before using the hub.
      */
     public void onWork(Runnable wakeUp) {
         wake = wakeUp;
@@ -115,7 +114,7 @@ public final class WatchHub {
         wake.run();
     }
 
-    /** Whether {@link #work} would find something to do. */
+    /** Returns whether {@link #work} has anything to do. */
     public boolean hasWork() {
         if (!backlog.isEmpty()) {
             return true;
@@ -125,7 +124,7 @@ public final class WatchHub {
         }
     }
 
-    /** Puts a watch where its next revision belongs. Under the monitor. */
+    /** Adds a watcher to the synced or lagging set, by its next revision. Requires the monitor. */
     private void settle(Watcher watcher) {
         if (watcher.over()) {
             return;
@@ -152,12 +151,12 @@ public final class WatchHub {
         open--;
     }
 
-    /** Open watches. */
+    /** Returns the number of open watches. */
     public synchronized int open() {
         return open;
     }
 
-    /** Open watches that have not been given everything up to what is being delivered. */
+    /** Returns the number of open watches that are not synced. */
     public synchronized int slow() {
         return open - synced.size();
     }
@@ -174,16 +173,16 @@ public final class WatchHub {
 
     // ---- the apply thread ---------------------------------------------------------------------
 
-    /** Takes note of a revision that has just been published. Thread: apply. */
+    /** Queues a newly published revision for delivery. Thread: apply. */
     public void onPublished(long revision, List<KeyValue> changes) {
-        // What somebody waits for goes behind whatever is not delivered yet, and so does the rest.
+        // Skip the backlog only if it is empty and no synced watcher matches, to preserve order.
         if (!backlog.isEmpty() || !noteUnwanted(revision, changes)) {
             backlog.add(revision, changes);
             wake.run();
         }
     }
 
-    /** Counts a revision that no watcher waits for as delivered. */
+    /** Marks a revision as delivered and returns true if no synced watcher matches it. */
     private synchronized boolean noteUnwanted(long revision, List<KeyValue> changes) {
         for (KeyValue change : changes) {
             if (synced.matchesAny(change.key())) {
@@ -194,7 +193,9 @@ public final class WatchHub {
         return true;
     }
 
-    /** Takes note of a state that came with a snapshot. Thread: apply. */
+    /**
+     * Called after a snapshot was installed; delivery continues from the history. Thread: apply.
+     */
     public void onReplaced() {
         backlog.forget(mvcc.state().revision());
         wake.run();
@@ -202,7 +203,9 @@ public final class WatchHub {
 
     // ---- the watch thread ---------------------------------------------------------------------
 
-    /** Does one step of each kind of work there is; returns whether there is more. */
+    /**
+     * Runs one step each of delivery, catch-up and progress requests. Returns whether work remains.
+     */
     public boolean work() {
         deliverNext();
         catchUp();
@@ -234,7 +237,7 @@ public final class WatchHub {
         }
     }
 
-    /** The first revision to read. */
+    /** Marks a history read as in progress and returns the first revision to read. */
     private synchronized long startReading(long until) {
         reading = until;
         return delivered + 1;
@@ -256,7 +259,7 @@ public final class WatchHub {
         long compacted = mvcc.state().compactRevision();
         List<Watcher> all;
         synchronized (this) {
-            // At once: a watcher that comes later lags, and finds out for itself.
+            // Do both under one lock: a later watcher is lagging and detects the compaction itself.
             endReading(compacted - 1);
             all = synced.all();
         }
@@ -287,7 +290,7 @@ public final class WatchHub {
         }
     }
 
-    /** The synced watches that want the one event of a revision. */
+    /** Returns the synced watchers that match the single event of a revision. */
     private synchronized List<Watcher> matchOnly(RevisionEvents events) {
         List<Watcher> matched = new ArrayList<>();
         if (events.revision() > delivered) {
@@ -304,7 +307,7 @@ public final class WatchHub {
         return matched;
     }
 
-    /** The synced watches that want something of a revision: the indexes of what. */
+    /** Returns the synced watchers that match a revision, with the indexes of their events. */
     private synchronized Map<Watcher, List<Integer>> matchAll(RevisionEvents events) {
         if (events.revision() <= delivered) {
             return Map.of();
@@ -343,7 +346,7 @@ public final class WatchHub {
         }
     }
 
-    /** Sets a watch aside until its listener has room for {@code next} and what follows. */
+    /** Pauses a watcher at revision {@code next} until its listener is ready. */
     private void setAside(Watcher watcher, long next) {
         synchronized (this) {
             if (watcher.over()) {
@@ -354,7 +357,8 @@ public final class WatchHub {
             watcher.state = State.SET_ASIDE;
         }
         if (watcher.listener.ready()) {
-            // Room was made in between, so that the listener found nothing to resume.
+            // The listener became ready before the pause took effect, so its resume call was a
+            // no-op.
             resume(watcher);
         }
     }
@@ -421,7 +425,7 @@ public final class WatchHub {
         return events;
     }
 
-    /** A page of history, {@code null} if {@code from} is compacted. */
+    /** Returns a page of history, or {@code null} if {@code from} is compacted. */
     private HistoryPage page(long from, long until, Predicate<Bytes> wanted) {
         return mvcc.read(
                 view ->
@@ -453,7 +457,9 @@ public final class WatchHub {
         }
     }
 
-    /** Under the monitor. */
+    /**
+     * Returns whether the watch is synced and does not start in the future. Requires the monitor.
+     */
     private boolean isUpToDate(ReplicatedKv.Watch watch) {
         return watch instanceof Watcher watcher
                 && watcher.state == State.SYNCED

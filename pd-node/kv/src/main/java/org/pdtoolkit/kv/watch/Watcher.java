@@ -8,14 +8,17 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchListener.Event;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** One open watch. Thread: {@link #cancel} and {@link #resume} any; fields as they say. */
+/**
+ * An open watch. Thread: any for {@link #cancel} and {@link #resume}; see the fields for their
+ * locking.
+ */
 final class Watcher implements ReplicatedKv.Watch {
     enum State {
-        /** Has seen every revision that the hub has delivered. */
+        /** Has received every revision that the hub has delivered. */
         SYNCED,
-        /** Has to catch up with history first. */
+        /** Must catch up from the history. */
         LAGGING,
-        /** Its listener had no room; history goes on when it is resumed. */
+        /** Paused because the listener was not ready. Catches up from the history when resumed. */
         SET_ASIDE,
         OVER
     }
@@ -24,16 +27,16 @@ final class Watcher implements ReplicatedKv.Watch {
     final WatchRequest request;
     final WatchListener listener;
 
-    /** Order of opening, for a fixed order among equals. */
+    /** Sequence number of the watcher, used to break ties when sorting. */
     final long number;
 
     /**
-     * First revision it has not seen; while it is SYNCED, only from where on it takes live events.
-     * Guarded by the hub's monitor; changes while no set sorts by it.
+     * The next revision to deliver. While SYNCED it is not advanced, and is only a lower bound for
+     * events. Guarded by the hub's monitor; must not change while the watcher is in a sorted set.
      */
     long next;
 
-    /** Guarded by the hub's monitor; OVER is also read without, and final. */
+    /** Guarded by the hub's monitor. OVER is terminal and may be read without the monitor. */
     volatile State state = State.LAGGING;
 
     Watcher(WatchHub hub, long number, WatchRequest request, WatchListener listener) {
@@ -51,12 +54,12 @@ final class Watcher implements ReplicatedKv.Watch {
         return state == State.OVER;
     }
 
-    /** Whether a change of a key in its range is an event for it. */
+    /** Returns whether a change within the watched range passes the revision and type filters. */
     boolean wants(KeyValue change, long revision) {
         return revision >= next && !(change.version() == 0 ? request.noDelete() : request.noPut());
     }
 
-    /** Gives the events to the listener; {@code false} if it has no room for them. */
+    /** Delivers the events to the listener. Returns {@code false} if the listener is not ready. */
     boolean offer(long revision, List<Event> events) {
         if (!listener.ready()) {
             return false;

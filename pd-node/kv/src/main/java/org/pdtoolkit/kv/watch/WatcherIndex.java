@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 
-/** Watches found by a key: single keys in a table, ranges in a tree. Thread: the caller's care. */
+/**
+ * Finds watchers by key, using a hash map for single keys and a tree for ranges. Not thread-safe.
+ */
 final class WatcherIndex {
     private final Map<Bytes, Set<Watcher>> bySingleKey = new LinkedHashMap<>();
     private final RangeIndex byRange = new RangeIndex();
@@ -43,7 +45,7 @@ final class WatcherIndex {
         return singles + byRange.size();
     }
 
-    /** Hands over every watch whose range holds {@code key}. */
+    /** Calls {@code found} for every watcher whose range contains {@code key}. */
     void match(Bytes key, Consumer<Watcher> found) {
         bySingleKey.getOrDefault(key, Set.of()).forEach(found);
         byRange.match(key, found);

@@ -1,7 +1,7 @@
 /**
- * Watches: history first, then live events, no gap and no duplicate.
+ * Watches, which deliver historical and then live events without gaps or duplicates.
  *
  * <p>Start with {@link org.pdtoolkit.kv.watch.WatchHub}. May import the root package and {@code
- * mvcc}. Source of the semantics: etcd watchable store.
+ * mvcc}. The semantics follow etcd's watchable store.
  */
 package org.pdtoolkit.kv.watch;

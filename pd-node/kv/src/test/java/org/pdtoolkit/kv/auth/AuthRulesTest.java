@@ -15,7 +15,7 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Permission;
 
-/** Changes of users and roles, and their refusals. */
+/** Tests changes to users and roles, and their errors. */
 class AuthRulesTest {
     private AuthState state = AuthState.INITIAL;
 
@@ -163,7 +163,7 @@ class AuthRulesTest {
         return new KeyRange(Bytes.utf8(key), Bytes.utf8(end));
     }
 
-    /** Two single quotes are an empty word. */
+    /** Parses a change from words; two single quotes stand for an empty string. */
     private static AuthChange parse(String text) {
         String[] words = text.replace("''", "").split(" ", -1);
         String first = words.length > 1 ? words[1] : "";

@@ -23,7 +23,10 @@ import org.pdtoolkit.kv.Permission;
 class OpAccessTest {
     private static final long LEASE = 7;
 
-    /** Of alice: reads [b, d) and [d, f) and k, writes [c, g); the lease holds c and x. */
+    /**
+     * Alice may read [b, d), [d, f) and k, and write [c, g). Keys c and x are attached to the
+     * lease.
+     */
     private static final AuthState STATE = state();
 
     private static AuthState state() {
@@ -160,7 +163,8 @@ class OpAccessTest {
             OpAccess access = access(state, new Caller("bob", state.revision()));
             for (int i = 0; i < 20; i++) {
                 KeyRange asked = randomRange(random);
-                // Grants begin and end at letters, so letters and what follows them tell all.
+                // Permission bounds are single letters, so checking each letter and its successor
+                // suffices.
                 boolean covered = true;
                 for (char letter = 'a'; letter <= 'z'; letter++) {
                     for (String tail : List.of("", "\0", "z")) {

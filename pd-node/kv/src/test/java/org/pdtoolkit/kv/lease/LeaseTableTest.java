@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 
-/** When leases run out. */
+/** Tests lease expiry. */
 class LeaseTableTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long EXTEND = SECOND;
@@ -48,7 +48,7 @@ class LeaseTableTest {
         assertEquals(List.of(2L, 1L), expired(70 * SECOND));
     }
 
-    /** The clock may start anywhere, and may pass the largest number. */
+    /** The monotonic clock may have any origin and may overflow. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -5 * SECOND, Long.MAX_VALUE - SECOND, Long.MIN_VALUE})
     void aNewLeaderGivesTheFullTimeAndAnElectionTimeout(long start) {

@@ -20,7 +20,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.Permission;
 
-/** Users and alarms inside the machine: durable, replicated, and heeded. */
+/** Tests that the state machine persists, replicates and enforces users and alarms. */
 class AuthTest {
     private final Machine machine = new Machine();
 
@@ -205,7 +205,7 @@ class AuthTest {
         set(automatic);
         assertEquals(List.of(automatic), clear(automatic, true));
         set(automatic);
-        // Setting it by hand as well makes it stay; the other way round changes nothing.
+        // A manual alarm replaces an automatic one, but not vice versa.
         assertEquals(List.of(manual), set(manual));
         assertEquals(List.of(manual), set(automatic));
         assertEquals(List.of(), clear(manual, true));

@@ -163,7 +163,7 @@ class CommandCodecTest {
         assertThrows(IllegalArgumentException.class, deeper::encode);
 
         byte[] endless = new byte[3_000_000];
-        // A transaction without comparisons and with one operation, which is such a transaction …
+        // Encode transactions without compares, each containing only the next nested transaction.
         for (int i = 2; i < endless.length - 2; i += 3) {
             endless[i] = 4;
             endless[i + 2] = 1;
@@ -181,7 +181,7 @@ class CommandCodecTest {
         return op;
     }
 
-    /** The log outlives the program: these bytes must never change their meaning. */
+    /** Raft logs outlive releases, so the meaning of these bytes must never change. */
     @Test
     void theFormatIsFrozen() {
         Bytes key = Bytes.utf8("k");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.OpResult;
 
-/** Compaction of the history. */
+/** Tests history compaction. */
 class CompactionTest {
     private final Machine machine = new Machine();
 
@@ -60,12 +60,12 @@ class CompactionTest {
 
     @Test
     void whatNoReadableRevisionShowsIsDeleted() {
-        change(3); // 2 3 4
-        machine.put("gone", "1"); // 5
-        machine.delete("gone"); // 6
-        machine.put("back", "1"); // 7
-        machine.delete("back"); // 8
-        machine.put("back", "2"); // 9
+        change(3); // revisions 2 to 4
+        machine.put("gone", "1"); // revision 5
+        machine.delete("gone"); // revision 6
+        machine.put("back", "1"); // revision 7
+        machine.delete("back"); // revision 8
+        machine.put("back", "2"); // revision 9
         OpResult.Range before = machine.range(at(all(), 9));
         assertFalse(machine.kv.compactionDue());
         machine.compact(9);
@@ -81,12 +81,12 @@ class CompactionTest {
 
     @Test
     void aDeletionAtTheMarkStaysForWatchesThatStartThere() {
-        machine.put("k", "1"); // 2
-        machine.delete("k"); // 3
+        machine.put("k", "1"); // revision 2
+        machine.delete("k"); // revision 3
         machine.compact(3);
         machine.sweep();
         assertEquals(1, machine.historyRecords());
-        machine.put("other", "1"); // 4
+        machine.put("other", "1"); // revision 4
         machine.compact(4);
         machine.sweep();
         assertEquals(1, machine.historyRecords());

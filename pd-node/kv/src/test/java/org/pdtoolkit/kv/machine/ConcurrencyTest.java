@@ -32,9 +32,9 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Readers and watchers on threads of their own beside the apply thread, which also compacts and
- * installs snapshots. At every revision all keys hold the same value, the number of that revision;
- * one key comes and goes with it.
+ * Runs readers and watchers concurrently with the apply thread, which also compacts and installs
+ * snapshots. At every revision all keys have that revision number as their value, and one key is
+ * alternately created and deleted.
  */
 class ConcurrencyTest {
     private static final int KEYS = 5;
@@ -44,7 +44,7 @@ class ConcurrencyTest {
     private final AtomicBoolean over = new AtomicBoolean();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** What a listener, which must not throw, found wrong. */
+    /** The failure found by a listener, which must not throw. */
     private final AtomicReference<String> broken = new AtomicReference<>();
 
     @BeforeEach
@@ -77,7 +77,7 @@ class ConcurrencyTest {
             long compacted = machine.kv.compactRevision();
             long current = machine.kv.revision();
             long oldest = Math.max(2, compacted);
-            // Mostly near the mark, where compaction is at work.
+            // Mostly read near the compact revision, where records are being deleted.
             long revision =
                     random.nextInt(3) == 0 ? 0 : Math.min(current, oldest + random.nextInt(4));
             OpResult.Range answer;
@@ -106,7 +106,7 @@ class ConcurrencyTest {
         return reads;
     }
 
-    /** Opens watches in the past and follows each until it is over or has run up to the present. */
+    /** Opens watches at past revisions and follows each until it is closed or has caught up. */
     private Long watch(long seed) {
         Random random = new Random(seed);
         long followed = 0;
@@ -117,7 +117,7 @@ class ConcurrencyTest {
                     new WatchListener() {
                         @Override
                         public void onEvents(long revision, List<Event> events) {
-                            // The first put of "odd" comes with revision 2.
+                            // The first put of "odd" is at revision 2.
                             for (int i = 0; i < events.size(); i++) {
                                 long expected = next.get() + i / (KEYS + 1);
                                 long found = events.get(i).pair().modRevision();
@@ -144,7 +144,7 @@ class ConcurrencyTest {
         return followed;
     }
 
-    /** Delivers events until the test is over, slower than they come now and then. */
+    /** Delivers events until the test ends, sometimes more slowly than they are produced. */
     private Long deliver() {
         long steps = 0;
         while (!over.get()) {

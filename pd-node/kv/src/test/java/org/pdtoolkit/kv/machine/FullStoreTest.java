@@ -21,7 +21,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
-/** A commit that fails has changed nothing, and the command can be applied again. */
+/** Tests that a failed commit changes nothing and that the command can be applied again. */
 class FullStoreTest {
     private static final class OftenFullStore extends ForwardingOrderedStore {
         private boolean full;

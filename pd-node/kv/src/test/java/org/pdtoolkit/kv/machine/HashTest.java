@@ -17,7 +17,7 @@ import org.pdtoolkit.kv.StoreHash;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.Space;
 
-/** The hash that HashKV answers with. */
+/** Tests the checksum that HashKV returns. */
 class HashTest {
     private final Machine machine = new Machine();
 

@@ -11,7 +11,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.mvcc.IndexSize;
 
-/** What the memory of a member is measured by. */
+/** Tests memory accounting for the key index and for responses. */
 class IndexSizeTest {
     private final Machine machine = new Machine(new KvLimits(2, 128, 3));
 

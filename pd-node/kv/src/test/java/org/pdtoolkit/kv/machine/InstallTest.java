@@ -64,7 +64,7 @@ class InstallTest {
         assertEquals(leader.range(Op.Range.of(all())), machine.range(Op.Range.of(all())));
     }
 
-    /** Stops a reader between its index and its values, and lets the store change there. */
+    /** Pauses a reader between reading the index and the values, so that the store can change. */
     private static final class PausingStore extends ForwardingOrderedStore {
         private final CountDownLatch reading = new CountDownLatch(1);
         private final CountDownLatch replaced = new CountDownLatch(1);
@@ -87,7 +87,7 @@ class InstallTest {
         public void replace(Iterator<Batch.Write> writes, AppliedState applied) {
             super.replace(writes, applied);
             replaced.countDown();
-            // Not loaded yet: the reader now finds values missing, and must wait.
+            // The index is not reloaded yet, so the reader finds values missing and must wait.
             while (reader.getState() != Thread.State.BLOCKED && reader.isAlive()) {
                 Thread.onSpinWait();
             }
@@ -162,7 +162,7 @@ class InstallTest {
         }
     }
 
-    /** Calls somebody in the middle of a scan. */
+    /** Runs a callback in the middle of a scan. */
     private static final class InterruptedStore extends ForwardingOrderedStore {
         private Runnable visitor;
 
@@ -219,7 +219,7 @@ class InstallTest {
         }
     }
 
-    /** What it wants was left out of what is being read for the others. */
+    /** The history read in progress does not include the new watch's keys. */
     @Test
     void aWatchThatComesWhileHistoryIsReadForOthersMissesNothing() {
         Machine leader = new Machine();
@@ -242,7 +242,7 @@ class InstallTest {
                                 new WatchRequest(KeyRange.single(utf8("b")), 2, false),
                                 recorder(seen));
         while (kv.watches().work()) {
-            // the next step
+            // Run until no work remains.
         }
         assertEquals(10, others.size());
         assertEquals(expected, seen);

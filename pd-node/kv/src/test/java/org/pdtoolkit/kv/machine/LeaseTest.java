@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** The replicated state of leases. */
+/** Tests the replicated state of leases. */
 class LeaseTest {
     private final Machine machine = new Machine();
 

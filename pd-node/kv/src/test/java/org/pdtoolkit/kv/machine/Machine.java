@@ -24,7 +24,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
-/** A machine over a store in memory, with short words for tests. */
+/** Test fixture: a state machine on an in-memory store, with convenience methods. */
 final class Machine {
     final OrderedStore store =
             new MemoryStorageProvider().open(Path.of("memory"), Map.of()).ordered();
@@ -41,13 +41,13 @@ final class Machine {
         restart();
     }
 
-    /** Continues with a machine that has only the store to go by. */
+    /** Simulates a restart by loading a new state machine from the store. */
     void restart() {
         kv = new KvMachine(store, limits);
         deliverAtOnce(kv);
     }
 
-    /** Does the work of the watches as soon as there is some, on the thread that makes it. */
+    /** Makes the machine deliver watch events synchronously, on the thread that produces them. */
     static void deliverAtOnce(KvMachine machine) {
         AtomicBoolean delivering = new AtomicBoolean();
         machine.watches()
@@ -55,7 +55,7 @@ final class Machine {
                         () -> {
                             if (delivering.compareAndSet(false, true)) {
                                 while (machine.watches().work()) {
-                                    // the next step
+                                    // Run until no work remains.
                                 }
                                 delivering.set(false);
                             }
@@ -105,7 +105,7 @@ final class Machine {
         assertEquals(new Outcome.Compacted(kv.revision()), apply(new Command.Compact(revision)));
     }
 
-    /** Lets compaction delete everything that is due. */
+    /** Runs compaction steps until all compacted records are deleted. */
     void sweep() {
         for (int steps = 0; kv.compactionDue(); steps++) {
             assertTrue(steps < 100_000, "compaction makes no progress");
@@ -153,7 +153,7 @@ final class Machine {
                 false);
     }
 
-    /** Everything in the store that replicas must agree on. */
+    /** Returns the store's replicated content, which must be equal on all members. */
     static List<Batch.Write> dump(OrderedStore store) {
         List<Batch.Write> writes = new ArrayList<>();
         try (OrderedStore.View view = store.view()) {

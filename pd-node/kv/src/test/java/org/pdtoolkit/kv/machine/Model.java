@@ -17,8 +17,8 @@ import org.pdtoolkit.kv.WatchListener.Event;
 import org.pdtoolkit.kv.WatchListener.EventType;
 
 /**
- * What the store should do, in the plainest form: a copy of all pairs for each revision. Written
- * from etcd's documented behaviour alone.
+ * A simple reference model of the store that keeps a copy of all pairs for each revision. Written
+ * only from etcd's documented behaviour.
  */
 final class Model {
     private final TreeMap<Long, TreeMap<Bytes, KeyValue>> revisions = new TreeMap<>();
@@ -282,7 +282,7 @@ final class Model {
                 range.sortTarget() == Op.SortTarget.VALUE ? pair.lease() : 0);
     }
 
-    /** Events of one revision; previous pairs are only there if still readable. */
+    /** Returns the events of one revision, with previous pairs only if they are not compacted. */
     List<Event> events(KeyRange range, long at, boolean previous, long compactedThen) {
         List<Event> events = new ArrayList<>();
         for (KeyValue pair : changes.getOrDefault(at, List.of())) {

@@ -20,14 +20,14 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Random commands against {@link Model}: outcomes, reads at every kind of revision, leases, watches
- * opened at any time, and members that are restarted or fed by a snapshot meanwhile.
+ * Compares random commands against {@link Model}: results, reads at any revision, leases and
+ * watches, while members restart or install snapshots.
  */
 class ModelTest {
     private static final int SEEDS = 300;
     private static final int COMMANDS = 120;
 
-    /** Collects what a watch gets, and what the model says it should. */
+    /** Collects the events that a watch receives and those that the model expects. */
     private static final class Watching implements WatchListener {
         final WatchRequest request;
         final TreeMap<Long, List<Event>> seen = new TreeMap<>();
@@ -90,7 +90,7 @@ class ModelTest {
             assertEquals(dump(first.store), dump(second.store), trace);
             read();
             if (random.nextInt(20) == 0) {
-                // Watches live in memory, so only the other member may lose its own.
+                // Watches are not persisted, so restart only the member that has none.
                 second.restart();
             }
             if (random.nextInt(15) == 0) {
@@ -98,7 +98,7 @@ class ModelTest {
             }
         }
 
-        /** A command that passed the checks which precede every proposal. */
+        /** Returns a random command that passes validation. */
         private Command legal() {
             while (true) {
                 Command command = ops.command(model.revision);
@@ -109,7 +109,7 @@ class ModelTest {
                     first.kv.check(write.op());
                     return command;
                 } catch (KvException e) {
-                    // the next one, then
+                    // Invalid request; generate another one.
                 }
             }
         }

@@ -8,7 +8,7 @@ import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 
-/** Random requests over few keys, so that they meet. */
+/** Generates random requests on a small key set, so that they often overlap. */
 final class RandomOps {
     private final Random random;
 
@@ -24,7 +24,7 @@ final class RandomOps {
         return random.nextInt(8) == 0 ? Bytes.EMPTY : Bytes.utf8("v" + random.nextInt(5));
     }
 
-    /** Single, open, prefix-like, inverted. */
+    /** Returns a single-key, unbounded, prefix-like or inverted range. */
     KeyRange range() {
         return switch (random.nextInt(5)) {
             case 0 -> new KeyRange(key(), KeyRange.OPEN_END);
@@ -43,7 +43,7 @@ final class RandomOps {
         return values[random.nextInt(values.length)];
     }
 
-    /** A number around the revisions in use, now and then 0 or negative. */
+    /** Returns a revision near those in use, occasionally 0 or negative. */
     long revision(long current) {
         return random.nextInt(3) > 0 ? 0 : random.nextLong(current + 3) - 1;
     }

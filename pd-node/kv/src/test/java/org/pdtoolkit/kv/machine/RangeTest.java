@@ -20,14 +20,14 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
-/** Reading ranges of keys. */
+/** Tests range reads. */
 class RangeTest {
     private final Machine machine = new Machine();
 
     @BeforeEach
     void fill() {
         machine.apply(new Command.LeaseGrant(9, 100));
-        // revision    2    3    4    5    6    7    8
+        // The puts start at revision 2.
         for (String put : List.of("c=4", "a=3", "b=2", "a=1", "d=5", "b=0")) {
             machine.put(put.substring(0, 1), put.substring(2));
         }
@@ -226,7 +226,7 @@ class RangeTest {
         machine.compact(5);
         assertEquals(KvError.COMPACTED, error(() -> machine.range(at(all(), 4))));
         assertEquals("abc", keys(machine.range(at(all(), 5))));
-        // Like the newest, and not like something compacted.
+        // A negative revision reads the current revision and does not fail as compacted.
         assertEquals("abcde", keys(machine.range(at(all(), -1))));
     }
 }

@@ -26,11 +26,11 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.storage.Batch;
 
-/** Transactions. */
+/** Tests transactions. */
 class TxnTest {
     private final Machine machine = new Machine();
 
-    /** Revision 4: a created at 2, changed at 3, with a lease; b created at 4. */
+    /** Creates key a at revision 2, updates it with a lease at 3, and creates key b at 4. */
     @BeforeEach
     void fill() {
         machine.apply(new Command.LeaseGrant(7, 100));
@@ -245,7 +245,7 @@ class TxnTest {
         machine.sweep();
         List<Batch.Write> before = dump(machine.store);
         Op.Range range = at(all(), revision);
-        // Also where the transaction is about to make that revision.
+        // The check applies even if the transaction itself would create that revision.
         Op.Txn txn = then(Op.Put.of(utf8("n"), utf8("1")), then(range));
         if (verdict == null) {
             assertEquals(5, machine.txn(txn).revision());

@@ -26,9 +26,9 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * What every watch sees, whatever the delivery is up to: a member is written to, compacted and fed
- * by snapshots, and now and then its watches are delivered to a little, with listeners that have no
- * room half of the time. A plain list of all changes says what is right.
+ * Tests that every watch receives exactly its events, however far delivery lags. The member is
+ * written to, compacted and restored from snapshots, delivery runs only occasionally, and listeners
+ * are not ready half of the time. A plain list of all changes is the reference.
  */
 @Tag("slow")
 class WatchDeliveryTest {
@@ -36,7 +36,7 @@ class WatchDeliveryTest {
     private static final int STEPS = 250;
     private static final int KEYS = 12;
 
-    /** A change as the list has it; {@code before} is {@code null} if there was no pair. */
+    /** A change in the reference list. {@code before} is {@code null} if the key did not exist. */
     private record Change(KeyValue pair, KeyValue before) {}
 
     private static final class Run {
@@ -258,7 +258,7 @@ class WatchDeliveryTest {
                 }
                 seen.add(event);
             }
-            // Never part of a revision.
+            // A batch of events must end with a complete revision.
             requireSeen(checked, events.get(events.size() - 1).pair().modRevision());
         }
 
@@ -271,12 +271,18 @@ class WatchDeliveryTest {
             compacted = Math.max(1, compactRevision);
         }
 
-        /** Everything up to {@code revision} that it wants and no more, unless it has ended. */
+        /**
+         * Asserts that the watch received exactly its events up to {@code revision}, unless it is
+         * closed.
+         */
         void requireSeenUpTo(long revision) {
             requireSeen(0, revision);
         }
 
-        /** The same for what follows so many events, which end with a whole revision. */
+        /**
+         * Like {@link #requireSeenUpTo}, but skips {@code checked} events, which end at a revision
+         * boundary.
+         */
         private void requireSeen(int checked, long revision) {
             long from = checked == 0 ? first : seen.get(checked - 1).pair().modRevision() + 1;
             List<KeyValue> expected = new ArrayList<>();
@@ -328,7 +334,7 @@ class WatchDeliveryTest {
         }
     }
 
-    /** A page of 1000 revisions, as in etcd, so that one step has a bounded price. */
+    /** A page has 1000 revisions, as in etcd, which bounds the cost of one step. */
     @Test
     void historyComesInPagesOfWholeRevisions() {
         Machine machine = new Machine();

@@ -21,11 +21,11 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** Watches, below the wire. */
+/** Tests watches at the state machine level, without gRPC. */
 class WatchTest {
     private final Machine machine = new Machine();
 
-    /** Writes down calls: {@code revision: key=value(previous) -key(previous)}. */
+    /** Records callbacks as {@code revision: key=value(previous) -key(previous)}. */
     private static class Log implements WatchListener {
         final List<String> lines = new ArrayList<>();
 
@@ -74,11 +74,11 @@ class WatchTest {
     }
 
     private void change() {
-        machine.put("a", "1"); // 2
-        machine.put("b", "1"); // 3
-        machine.put("a", "2"); // 4
-        machine.delete("a"); // 5
-        machine.txn( // 6
+        machine.put("a", "1"); // revision 2
+        machine.put("b", "1"); // revision 3
+        machine.put("a", "2"); // revision 4
+        machine.delete("a"); // revision 5
+        machine.txn( // revision 6
                 new Op.Txn(
                         List.of(),
                         List.of(
@@ -148,7 +148,7 @@ class WatchTest {
                 machine.sweep();
             }
             assertEquals(List.of("compacted 5"), watch(all(), 4, true).lines);
-            // The compact revision itself is served; the pair before it is gone.
+            // The compact revision itself is delivered, but its previous pair is compacted.
             assertEquals(List.of("5: -a", "6: c=1 b=2(1) a=3"), watch(all(), 5, true).lines);
         }
         assertEquals(List.of("compacted 5"), watch(all(), -1, true).lines);
@@ -229,16 +229,16 @@ class WatchTest {
     @Test
     void aSnapshotIsCaughtUpWithFromTheNextRevision() {
         Machine leader = new Machine();
-        leader.put("a", "1"); // 2
-        machine.put("a", "1"); // 2
+        leader.put("a", "1"); // revision 2
+        machine.put("a", "1"); // revision 2
         Log now = watch(all(), 0, true);
         Log past = watch(KeyRange.single(utf8("a")), 1, true);
         Log future = watch(all(), 5, true);
         Log farFuture = watch(all(), 8, true);
-        leader.put("b", "1"); // 3
-        leader.put("a", "2"); // 4
-        leader.put("a", "3"); // 5
-        leader.delete("b"); // 6
+        leader.put("b", "1"); // revision 3
+        leader.put("a", "2"); // revision 4
+        leader.put("a", "3"); // revision 5
+        leader.delete("b"); // revision 6
         machine.kv.install(dump(leader.store).iterator(), leader.store.applied());
         assertEquals(List.of("3: b=1", "4: a=2(1)", "5: a=3(2)", "6: -b(1)"), now.lines);
         assertEquals(List.of("2: a=1", "4: a=2(1)", "5: a=3(2)"), past.lines);
@@ -246,8 +246,8 @@ class WatchTest {
         for (int i = 0; i < 4; i++) {
             machine.nextIndex();
         }
-        machine.put("c", "1"); // 7
-        machine.put("c", "2"); // 8
+        machine.put("c", "1"); // revision 7
+        machine.put("c", "2"); // revision 8
         assertEquals("8: c=2(1)", now.lines.get(5));
         assertEquals(List.of("8: c=2(1)"), farFuture.lines);
     }
@@ -256,7 +256,7 @@ class WatchTest {
     void aSnapshotWithoutTheNextRevisionEndsTheWatch() {
         Machine leader = new Machine();
         for (int i = 0; i < 10; i++) {
-            leader.put("a", "v" + i); // 2 … 11
+            leader.put("a", "v" + i); // revisions 2 to 11
         }
         leader.compact(9);
         leader.sweep();

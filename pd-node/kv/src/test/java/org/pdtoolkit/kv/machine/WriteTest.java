@@ -18,7 +18,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.storage.Batch;
 
-/** Revisions, Put and DeleteRange. */
+/** Tests revisions, Put and DeleteRange. */
 class WriteTest {
     private final Machine machine = new Machine();
 

@@ -32,7 +32,7 @@ class KeyIndexTest {
         KeyIndex index = KeyIndex.EMPTY;
         for (int step = 0; step < 20_000; step++) {
             Bytes key = key(random.nextInt(2000));
-            // Phases of growing and shrinking.
+            // Alternate between phases in which the index grows and shrinks.
             if (random.nextInt(10) < (step / 5000 % 2 == 0 ? 8 : 2)) {
                 Version version = version(step + 2, random.nextBoolean());
                 index = index.with(key, version);

@@ -133,8 +133,8 @@ class OpCheckTest {
     }
 
     /**
-     * Words: a put of that key, {@code -k} a delete, {@code -k..m} a delete of a range, {@code
-     * (then / else)} an inner transaction.
+     * Notation: {@code k} puts a key, {@code -k} deletes it, {@code -k..m} deletes a range, and
+     * {@code (then / else)} is a nested transaction.
      */
     @ParameterizedTest
     @CsvSource(
@@ -210,7 +210,7 @@ class OpCheckTest {
         assertEquals(null, verdict(new Op.Txn(List.of(), List.of(put("a")), List.of(put("a")))));
     }
 
-    /** A request of the largest size must not keep a thread busy by its shape. */
+    /** Validating a maximum-size request must be fast, however it is nested. */
     @Test
     void aWideAndDeepTransactionIsCheckedInReasonableTime() {
         List<Op> outer = new ArrayList<>();

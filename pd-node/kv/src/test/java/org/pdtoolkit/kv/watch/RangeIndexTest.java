@@ -30,7 +30,8 @@ class RangeIndexTest {
         for (int step = 0; step < 3000; step++) {
             if (model.isEmpty() || random.nextInt(5) < (step < 1500 ? 4 : 1)) {
                 int from = random.nextInt(200);
-                // Open, narrow and wide, empty and inverted ones; often the same one again.
+                // Generate unbounded, narrow, wide, empty and inverted ranges, with many
+                // duplicates.
                 KeyRange range =
                         random.nextInt(10) == 0
                                 ? new KeyRange(key(from), KeyRange.OPEN_END)
