@@ -13,7 +13,7 @@
 
   <artifactId>storage-api</artifactId>
   <name>storage-api</name>
-  <description>Storage contracts; depends on nothing.</description>
+  <description>The storage SPI. Has no dependencies.</description>
 
   <dependencies>
     <dependency>

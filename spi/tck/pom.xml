@@ -13,7 +13,7 @@
 
   <artifactId>storage-tck</artifactId>
   <name>storage-tck</name>
-  <description>Compatibility kit that every storage backend passes.</description>
+  <description>Compatibility kit that every storage backend must pass.</description>
 
   <dependencies>
     <dependency>

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Immutable byte string ordered as unsigned bytes, the order of every key in etcd and PD.
+ * An immutable byte string. Instances compare as unsigned bytes, which is the key order of etcd and
+ * PD.
  *
- * <p>Thread: safe, immutable.
+ * <p>Thread-safe.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
@@ -20,12 +21,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
     }
 
-    /** Copies {@code source}: later changes to it are not seen. */
+    /** Returns a copy of {@code source}. Later changes to the array do not affect the result. */
     public static Bytes copyOf(byte[] source) {
         return source.length == 0 ? EMPTY : new Bytes(source.clone());
     }
 
-    /** Copies bytes {@code [from, until)} of {@code source}. */
+    /** Returns a copy of the range {@code [from, until)} of {@code source}. */
     public static Bytes copyOf(byte[] source, int from, int until) {
         return from == until ? EMPTY : new Bytes(Arrays.copyOfRange(source, from, until));
     }
@@ -39,7 +40,9 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Eight bytes, big endian: the form in which PD stores its counters. */
+    /**
+     * Encodes {@code value} as eight big-endian bytes, the format in which PD stores its counters.
+     */
     public static Bytes ofLong(long value) {
         return new Bytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }
@@ -72,7 +75,7 @@ public final class Bytes implements Comparable<Bytes> {
         return array.clone();
     }
 
-    /** Read-only view, no copy. */
+    /** Returns a read-only view of the bytes without copying them. */
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(array).asReadOnlyBuffer();
     }
@@ -94,8 +97,9 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * The smallest byte string greater than every string that starts with this one; {@link #EMPTY}
-     * when there is none (this is empty or all 0xff).
+     * Returns the exclusive end key of a scan over this prefix: the smallest byte string greater
+     * than every string that starts with this one. Returns {@link #EMPTY} if there is no such
+     * string, because the prefix is empty or all 0xff.
      */
     public Bytes prefixEnd() {
         for (int i = array.length - 1; i >= 0; i--) {
@@ -136,7 +140,7 @@ public final class Bytes implements Comparable<Bytes> {
         return h;
     }
 
-    /** Printable ASCII as it is, the rest as {@code \xNN}. */
+    /** Returns printable ASCII unchanged and escapes all other bytes as {@code \xNN}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(array.length);

@@ -1,7 +1,7 @@
 /**
- * The one value type that every layer shares: an immutable byte string.
+ * The immutable byte string that all layers share.
  *
- * <p>Depends on nothing. It lives beside the storage contracts so that keys and values cross the
- * SPI without a copy.
+ * <p>This package has no dependencies. It is in the same module as the storage interfaces so that
+ * keys and values cross the SPI without being copied.
  */
 package org.pdtoolkit.bytes;

@@ -6,45 +6,51 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Writes that become visible and durable together. A later write to a key wins over an earlier one.
+ * A group of writes that become visible and durable atomically. A later write to a key overrides an
+ * earlier one.
  *
- * <p>Thread: one at a time; not for reuse after commit.
+ * <p>Not thread-safe. Do not reuse a batch after it is committed.
  */
 public final class Batch {
     /**
-     * One write.
+     * A put or a delete.
      *
-     * @param space key space
-     * @param key never empty
-     * @param value {@code null} deletes
+     * @param space the key space
+     * @param key the key, never empty
+     * @param value the new value, or {@code null} to delete the key
      */
     public record Write(Space space, Bytes key, Bytes value) {}
 
     private final List<Write> writes = new ArrayList<>();
 
-    /** Errors: {@link IllegalArgumentException} for an empty key or no value. */
+    /**
+     * Adds a put.
+     *
+     * @throws IllegalArgumentException if the key is empty or the value is {@code null}
+     */
     public Batch put(Space space, Bytes key, Bytes value) {
         if (key.isEmpty() || value == null) {
-            throw new IllegalArgumentException("a put needs a key and a value");
+            throw new IllegalArgumentException(
+                    "a put requires a non-empty key and a non-null value");
         }
         writes.add(new Write(space, key, value));
         return this;
     }
 
     /**
-     * Deletes the key if it is there.
+     * Adds a delete, which has no effect if the key does not exist.
      *
-     * <p>Errors: {@link IllegalArgumentException} for an empty key.
+     * @throws IllegalArgumentException if the key is empty
      */
     public Batch delete(Space space, Bytes key) {
         if (key.isEmpty()) {
-            throw new IllegalArgumentException("a delete needs a key");
+            throw new IllegalArgumentException("a delete requires a non-empty key");
         }
         writes.add(new Write(space, key, null));
         return this;
     }
 
-    /** In the order they were made; a view that cannot be changed. */
+    /** Returns an unmodifiable view of the writes, in the order in which they were added. */
     public List<Write> writes() {
         return Collections.unmodifiableList(writes);
     }

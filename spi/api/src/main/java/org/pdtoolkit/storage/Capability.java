@@ -1,18 +1,19 @@
 package org.pdtoolkit.storage;
 
 /**
- * What a backend may leave out, or can do beyond the rules that bind every one. Leaving one out is
- * visible here, tested by the kit, and answered for by the node at start.
+ * Optional features of a backend. The compatibility kit tests the capabilities that a backend
+ * declares, and the node checks them at startup.
  */
 public enum Capability {
     /**
-     * What a call acknowledged survives the end of the process and a loss of power. A node refuses
-     * to start on a backend without it, since Raft counts votes and entries that were acknowledged.
+     * Acknowledged writes survive a process exit and a power loss. A node refuses to start on a
+     * backend without this capability, because Raft relies on acknowledged votes and entries being
+     * durable.
      */
     DURABLE,
     /**
-     * {@link Storage#regions()} keeps region metadata. Without it a restarted node learns the
-     * regions from the stores' heartbeats, and answers for each when it has come.
+     * {@link Storage#regions()} persists region metadata. Without this capability, a restarted node
+     * can serve a region only after a store has sent a heartbeat for it.
      */
     REGIONS
 }

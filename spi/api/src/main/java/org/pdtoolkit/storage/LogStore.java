@@ -5,103 +5,125 @@ import java.util.Optional;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The durable Raft log with its hard state.
+ * The durable Raft log and its hard state.
  *
- * <p>Shape: entries {@code firstIndex..lastIndex}, consecutive; the entry before the first is known
- * by term only (the <em>base</em>, 0/0 in a new log). Thread: one owner for every call.
+ * <p>The log holds the consecutive entries {@code firstIndex..lastIndex}. The entry before the
+ * first is called the <em>base</em>; only its index and term are kept (both are 0 in a new log).
+ *
+ * <p>Not thread-safe: a single owner thread makes all calls.
  */
 public interface LogStore {
     /**
-     * What {@link #initialize} wrote; empty in a new log.
-     *
-     * <p>Shape: opaque bytes, possibly none. Thread: owner. Rules: LOG-01. Source: etcd WAL
-     * metadata.
+     * Returns the opaque, possibly zero-length metadata written by {@link #initialize}, or an empty
+     * {@code Optional} if the log is not initialized. Corresponds to etcd's WAL metadata. See rule
+     * LOG-01.
      */
     Optional<Bytes> metadata();
 
     /**
-     * Writes the identity of this log, once, durably.
+     * Writes the metadata that identifies this log, and blocks until it is on stable storage. The
+     * metadata is opaque and may be empty.
      *
-     * <p>Shape: opaque bytes, possibly none. Thread: owner; blocks until on stable media. Errors:
-     * {@link IllegalStateException} when already initialised; FULL (nothing written, retry),
-     * FAILED. Rules: LOG-01 survives a crash after return. LOG-02 nothing but this may be written
-     * before it.
+     * <p>LOG-01: the metadata survives a crash after this method returns.
+     *
+     * <p>LOG-02: no other write is allowed before this call.
+     *
+     * @throws IllegalStateException if the log is already initialized
+     * @throws StorageException.Full if the disk is full; nothing was written and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error
      */
     void initialize(Bytes metadata);
 
     /**
-     * Latest durable hard state; {@link HardState#EMPTY} in a new log.
-     *
-     * <p>Thread: owner; from memory. Rules: LOG-03. Source: Raft figure 2, persistent state.
+     * Returns the latest durable hard state (the persistent state in figure 2 of the Raft paper),
+     * or {@link HardState#EMPTY} in a new log. Served from memory. See rule LOG-03.
      */
     HardState hardState();
 
     /**
-     * Index of the first entry that can be read; base index + 1, so 1 in a new log.
-     *
-     * <p>Thread: owner; from memory. Rules: LOG-06.
+     * Returns the index of the first readable entry: the base index + 1, which is 1 in a new log.
+     * Served from memory. See rule LOG-06.
      */
     long firstIndex();
 
     /**
-     * Index of the last entry; {@code firstIndex() - 1} when there is none.
-     *
-     * <p>Thread: owner; from memory. Rules: LOG-03.
+     * Returns the index of the last entry, or {@code firstIndex() - 1} if the log is empty. Served
+     * from memory. See rule LOG-03.
      */
     long lastIndex();
 
     /**
-     * Term of the entry at {@code index} in {@code [firstIndex - 1, lastIndex]}.
+     * Returns the term of the entry at {@code index}. Served from memory, because Raft calls this
+     * for every message (the consistency check of Raft §5.3). See rule LOG-06.
      *
-     * <p>Thread: owner; from memory, since Raft asks it for every message. Errors: {@link
-     * IndexOutOfBoundsException} outside of it. Rules: LOG-06. Source: Raft §5.3, consistency
-     * check.
+     * @throws IndexOutOfBoundsException if {@code index} is outside {@code [firstIndex - 1,
+     *     lastIndex]}
      */
     long term(long index);
 
     /**
-     * Entries {@code [from, until)}, cut after the one that makes the data exceed {@code bytesMax},
-     * never fewer than one unless the range is empty.
+     * Returns the entries {@code [from, until)} in index order, like {@code Storage.Entries} in
+     * etcd/raft. The result ends with the first entry that brings the total size of {@link
+     * LogRecord#data} above {@code bytesMax}, so a non-empty range returns at least one entry. May
+     * read the disk. See rule LOG-03.
      *
-     * <p>Shape: in order of index; {@code firstIndex <= from <= until <= lastIndex + 1}. Units:
-     * {@code bytesMax} counts {@link LogRecord#data}. Thread: owner; may read the disk. Errors:
-     * {@link IndexOutOfBoundsException} if the range is not inside the log; CORRUPT, FAILED. Rules:
-     * LOG-03. Source: etcd/raft Storage.Entries.
+     * @throws IndexOutOfBoundsException unless {@code firstIndex <= from <= until <= lastIndex + 1}
+     * @throws StorageException.Corrupt if an entry is corrupt
+     * @throws StorageException.Failed on an I/O error
      */
     List<LogRecord> read(long from, long until, long bytesMax);
 
     /**
-     * Appends entries and hard state as one durable unit.
+     * Atomically appends the entries and stores the hard state (Raft §5, etcd's WAL). Blocks until
+     * both are on stable storage, with one fsync regardless of the number of entries.
      *
-     * <p>Shape: consecutive; first in {@code [firstIndex, lastIndex + 1]}; an overlapped suffix is
-     * replaced. An empty list writes the hard state alone, even one that has not changed: a node
-     * learns from it whether the disk still answers. Units: index from 1. Thread: owner; blocks
-     * until on stable media, one force however many entries. Errors: {@link
-     * IllegalArgumentException} for another shape; {@link IllegalStateException} before {@link
-     * #initialize}; FULL (nothing written, retry), FAILED (stop the node). Rules: LOG-03 durable on
-     * return. LOG-04 overlap replaces the suffix. LOG-05 all or nothing across a crash. Source:
-     * Raft §5, etcd WAL.
+     * <p>An empty list writes only the hard state. That write must happen even if the state is
+     * unchanged, because the node uses it to check that the disk still responds.
+     *
+     * <p>LOG-03: the write is durable when this method returns.
+     *
+     * <p>LOG-04: entries that overlap the log replace its suffix from the first overlapping index.
+     *
+     * <p>LOG-05: a crash keeps the whole write or none of it.
+     *
+     * @throws IllegalArgumentException if the entries are not consecutive, or the first index is
+     *     outside {@code [firstIndex, lastIndex + 1]}
+     * @throws IllegalStateException if called before {@link #initialize}
+     * @throws StorageException.Full if the disk is full; nothing was written and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error; the node must stop
      */
     void append(HardState state, List<LogRecord> entries);
 
     /**
-     * Forgets entries up to and including {@code index}, which becomes the base.
+     * Discards the entries up to and including {@code index}, which becomes the base (Raft §7). May
+     * block.
      *
-     * <p>Thread: owner; may block. Errors: {@link IndexOutOfBoundsException} unless {@code
-     * firstIndex - 1 <= index <= lastIndex}; {@link IllegalStateException} before {@link
-     * #initialize}; FULL (nothing changed, retry), FAILED. Rules: LOG-06 term of the base stays
-     * known. LOG-07 space is given back in time. Source: Raft §7.
+     * <p>LOG-06: the term of the base remains available.
+     *
+     * <p>LOG-07: the disk space of discarded entries is eventually released.
+     *
+     * @throws IndexOutOfBoundsException unless {@code firstIndex - 1 <= index <= lastIndex}
+     * @throws IllegalStateException if called before {@link #initialize}
+     * @throws StorageException.Full if the disk is full; nothing changed and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error
      */
     void compact(long index);
 
     /**
-     * Replaces the whole log by an empty one behind a snapshot at {@code (index, term)}, and the
-     * hard state, durably and atomically.
+     * Atomically discards all entries and replaces the hard state, so that the log continues after
+     * a snapshot at {@code (index, term)} (Raft §7, InstallSnapshot step 7). The index may be
+     * behind or ahead of the current log. Blocks until the change is on stable storage.
      *
-     * <p>Shape: any index, behind or ahead of the log. Thread: owner; blocks until on stable media.
-     * Errors: {@link IllegalStateException} before {@link #initialize}; FULL (nothing changed,
-     * retry), FAILED. Rules: LOG-08 the log is empty, its base is {@code (index, term)}, all or
-     * nothing across a crash. Source: Raft §7, InstallSnapshot step 7.
+     * <p>LOG-08: afterwards the log is empty and its base is {@code (index, term)}. A crash keeps
+     * the whole change or none of it.
+     *
+     * @throws IllegalStateException if called before {@link #initialize}
+     * @throws StorageException.Full if the disk is full; nothing changed and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error
      */
     void reset(long index, long term, HardState state);
 }

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps no regions: after a restart the stores report them anew.
+ * A region store that discards all writes. After a restart, the node relearns the regions from
+ * heartbeats.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 final class NoRegions implements RegionStore {
     @Override
@@ -16,12 +17,12 @@ final class NoRegions implements RegionStore {
 
     @Override
     public void write(List<Write> writes) {
-        // a cache may forget
+        // The region store is only a cache, so dropping writes is safe.
     }
 
     @Override
     public void sync() {
-        // nothing to force
+        // Nothing is stored, so there is nothing to sync.
     }
 
     @Override

@@ -4,134 +4,151 @@ import java.util.Iterator;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Ordered key-value store of the applied state.
+ * The ordered key-value store that holds the applied state.
  *
- * <p>Crash rule: after a crash the store shows a prefix of the committed batches, whole batches
- * only, at least those committed before the last {@link #sync}. Data and applied state always
- * belong together, so the log can be replayed from {@code applied().index() + 1}.
+ * <p>After a crash, the store contains a prefix of the committed batches. The prefix consists of
+ * whole batches and includes at least those committed before the last {@link #sync}. The data
+ * always matches the applied state, so the log can be replayed from {@code applied().index() + 1}.
  *
- * <p>Thread: commit, sync and replace by one owner; views by anyone.
+ * <p>A single owner thread calls {@link #commit}, {@link #sync} and {@link #replace}. Any thread
+ * may open views.
  */
 public interface OrderedStore {
     /**
-     * One pair of a scan.
+     * A key-value pair returned by a scan.
      *
-     * @param key never empty
-     * @param value possibly empty, never {@code null}
+     * @param key the key, never empty
+     * @param value the value, possibly empty but never {@code null}
      */
     record Pair(Bytes key, Bytes value) {}
 
     /**
-     * Immutable picture of the store; later commits do not change it.
+     * An immutable point-in-time view of the store.
      *
-     * <p>It may hold memory or disk space until it is closed, so it is closed soon. Thread: any,
-     * one at a time for each iterator. Errors: CORRUPT, FAILED; {@link IllegalStateException} when
-     * the store was closed meanwhile. Rules: ORD-01.
+     * <p>ORD-01: later commits do not change a view.
+     *
+     * <p>Close a view promptly, because it may hold memory or disk space. Any thread may use a
+     * view, but each iterator must be used by one thread at a time. Reads can throw {@link
+     * StorageException.Corrupt} and {@link StorageException.Failed}, or {@link
+     * IllegalStateException} if the store has been closed.
      */
     interface View extends AutoCloseable {
-        /** The applied state that belongs to these pairs. */
+        /** Returns the applied state that matches the data in this view. */
         AppliedState applied();
 
-        /** Value of {@code key}, or {@code null}. Errors: CORRUPT, FAILED. */
+        /** Returns the value of {@code key}, or {@code null} if the key does not exist. */
         Bytes get(Space space, Bytes key);
 
         /**
-         * Pairs with {@code from <= key < until} in key order; {@code null} leaves that side open,
-         * and {@code from >= until} is empty.
-         *
-         * <p>Shape: keys compare as unsigned bytes. Memory: bounded, however long the range. Rules:
-         * ORD-02.
+         * Returns the pairs with {@code from <= key < until} in key order, comparing keys as
+         * unsigned bytes. A {@code null} bound is unbounded, and {@code from >= until} is an empty
+         * range. Memory use is bounded regardless of the size of the range. See rule ORD-02.
          */
         Iterator<Pair> scan(Space space, Bytes from, Bytes until);
 
-        /** The same pairs, the same bounds, in reverse key order. Rules: ORD-03. */
+        /**
+         * Returns the same pairs as {@link #scan} with the same bounds, in reverse key order. See
+         * rule ORD-03.
+         */
         Iterator<Pair> scanBackward(Space space, Bytes from, Bytes until);
 
-        /** Gives back what it held. Idempotent. */
+        /** Releases the resources of this view. Idempotent. */
         @Override
         void close();
     }
 
     /**
-     * The store as it is now.
-     *
-     * <p>Thread: any; never waits for a commit that blocks on the disk. Rules: ORD-01.
+     * Returns a view of the current contents. Any thread may call this; the call never waits for a
+     * commit that is blocked on the disk. See rule ORD-01.
      */
     View view();
 
     /**
-     * The applied state of the last commit; {@link AppliedState#NONE} in a new store.
-     *
-     * <p>Thread: any.
+     * Returns the applied state of the last commit, or {@link AppliedState#NONE} in a new store.
+     * Thread-safe.
      */
     AppliedState applied();
 
     /**
-     * Applies a batch and moves the applied state, atomically; visible to later views at once,
-     * durable at the latest with the next {@link #sync}.
+     * Atomically applies a batch and updates the applied state. New views see the change
+     * immediately. The change need not be durable until the next {@link #sync}. Owner thread only.
      *
-     * <p>Shape: an empty batch moves the applied state alone; the same index may be committed
-     * again. Thread: owner; need not force the disk. Errors: {@link IllegalArgumentException} when
-     * the index goes back; FULL (nothing changed, retry), FAILED. Rules: ORD-04 atomic across a
-     * crash. ORD-05 index never goes back. Source: etcd's consistent index, which was once saved
-     * apart from its data and made members differ.
+     * <p>An empty batch updates only the applied state. The same index may be committed again.
+     *
+     * <p>ORD-04: a crash keeps both the batch and the applied state, or neither. (etcd once saved
+     * its consistent index separately from its data, which made members diverge.)
+     *
+     * <p>ORD-05: the applied index never decreases.
+     *
+     * @throws IllegalArgumentException if the index is lower than the current applied index
+     * @throws StorageException.Full if the disk is full; nothing changed and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error
      */
     void commit(Batch batch, AppliedState applied);
 
     /**
-     * Blocks until everything committed is on stable media.
+     * Blocks until all committed batches are on stable storage. Owner thread only. See rule ORD-06.
      *
-     * <p>Thread: owner. Errors: FULL (every answer is as before, retry), FAILED. Rules: ORD-06.
+     * @throws StorageException.Full if the disk is full; reads are unaffected and the call can be
+     *     retried
+     * @throws StorageException.Failed on an I/O error
      */
     void sync();
 
     /**
-     * Index up to which the applied state is known to be on stable media; the log may be compacted
-     * up to there and no further.
-     *
-     * <p>Thread: any. Rules: ORD-06.
+     * Returns the highest applied index known to be on stable storage. The log must not be
+     * compacted beyond this index. Thread-safe. See rule ORD-06.
      */
     long durableIndex();
 
     /**
-     * Replaces the content of {@code HISTORY} and {@code META} by {@code writes} (puts only) and
-     * the applied state, atomically and durably: installs a snapshot. {@code REGIONS} stays.
+     * Installs a snapshot (Raft §7): atomically and durably replaces the applied state and the
+     * contents of {@code HISTORY} and {@code META}. {@code REGIONS} and open views are unaffected.
+     * Owner thread only.
      *
-     * <p>Shape: writes in any order, the last to a key wins; the applied index may be any that does
-     * not go back. Thread: owner; takes as long as the content needs; views stay. Memory: bounded
-     * by the backend, not by the content alone. Errors: {@link IllegalArgumentException} for a
-     * write that is no put into these spaces; what the iterator throws (nothing changed); FULL
-     * (nothing changed), FAILED. Rules: ORD-07 all or nothing across a crash. Source: Raft §7.
+     * <p>The writes may come in any order, and the last write to a key wins. The applied index must
+     * not decrease. The duration depends on the size of the contents, and the backend determines
+     * how much memory is needed. If the iterator throws, the exception propagates and nothing
+     * changes.
+     *
+     * <p>ORD-07: a crash keeps the whole replacement or none of it.
+     *
+     * @throws IllegalArgumentException if a write is not a put into {@code HISTORY} or {@code META}
+     * @throws StorageException.Full if the disk is full; nothing changed
+     * @throws StorageException.Failed on an I/O error
      */
     void replace(Iterator<Batch.Write> writes, AppliedState applied);
 
     /**
-     * Space of this store, from memory.
+     * The disk usage of this store.
      *
-     * @param liveBytes bytes on disk that hold live data, estimated
-     * @param totalBytes bytes on disk in all
+     * @param liveBytes estimated bytes on disk that hold live data
+     * @param totalBytes total bytes on disk
      */
     record Usage(long liveBytes, long totalBytes) {}
 
-    /** Thread: any. */
+    /** Returns the disk usage from in-memory counters. Thread-safe. */
     Usage usage();
 
     /**
-     * Whether all pairs are kept in the heap, so that the heap bounds what the store can hold. The
-     * node then refuses writes before the heap is full. The same answer every time. Thread: any.
+     * Returns whether all pairs are kept in the Java heap, so that the heap size limits the store's
+     * capacity. If so, the node rejects writes before the heap is full. The result must be
+     * constant. Thread-safe.
      */
     default boolean keepsPairsInHeap() {
         return false;
     }
 
     /**
-     * Works on the way to less space on disk, which costs about {@code bytes} of writing; what the
-     * store holds stays the same, and so does what a crash leaves of it.
+     * Performs one step of reclaiming disk space, writing about {@code bytes} bytes. Blocks until
+     * the step is done. Owner thread only.
      *
-     * <p>Thread: owner; blocks as long as that work takes. Errors: FULL (every answer is as
-     * before), FAILED. Rules: ORD-08.
+     * <p>ORD-08: reclaiming changes neither the contents of the store nor what survives a crash.
      *
-     * @return whether more calls would go on with it; after some calls it says no
+     * @return whether more work remains; repeated calls eventually return {@code false}
+     * @throws StorageException.Full if the disk is full; reads are unaffected
+     * @throws StorageException.Failed on an I/O error
      */
     default boolean reclaim(long bytes) {
         return false;

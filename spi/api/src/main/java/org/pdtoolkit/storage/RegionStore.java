@@ -5,100 +5,112 @@ import java.util.Optional;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Region metadata by region id, kept so that a restarted or newly elected leader can answer before
- * the stores have reported every region anew.
+ * Persists region metadata by region ID, so that a restarted or newly elected leader can serve
+ * regions before it has received a heartbeat for each of them.
  *
- * <p>It is a cache: stores report each region again and again, so losing a part of it costs time
- * and nothing else. That is why it differs from the other stores. It belongs to no Raft snapshot
- * and no applied index; it is read in one stream at start and never by key; damage is dropped and
- * told, never refused; and a failure here stops this store alone.
+ * <p>This store is a cache. Region heartbeats repeat, so losing data only costs time. It therefore
+ * differs from the other stores: it is not part of Raft snapshots and has no applied index; it is
+ * read in full at startup, never by key; corrupt data is dropped and reported instead of causing an
+ * error; and a failure stops only this store.
  *
- * <p>Shape: an id is any unsigned 64-bit number, a value is opaque. Memory: some 40 bytes a region,
- * never the values. Thread: one owner for {@link #load}, {@link #write} and {@link #sync}, which
- * need not be the owner of another store; {@link #usage} by anyone.
+ * <p>An ID is any unsigned 64-bit number, and values are opaque. An implementation keeps about 40
+ * bytes per region in memory, and never the values.
  *
- * <p>Crash rule: after a crash it shows what a prefix of the writes made, at least of those before
- * the last {@link #sync}. Rules: RGN-02.
+ * <p>A single owner thread calls {@link #load}, {@link #write} and {@link #sync}; it may differ
+ * from the owners of the other stores. Any thread may call {@link #usage}.
  *
- * <p>Rules: RGN-05 nothing that is called here changes what another store answers, and the other
- * way round; that holds for FAILED too, after which every later call here fails until the storage
- * is opened anew.
+ * <p>RGN-02: after a crash, the store reflects a prefix of the writes that includes at least those
+ * before the last {@link #sync}.
+ *
+ * <p>RGN-05: calls to this store do not affect the other stores, and vice versa. This includes
+ * {@link StorageException.Failed}, after which every call to this store fails until the storage is
+ * reopened.
  */
 public interface RegionStore {
     /**
-     * The store of a backend without {@link Capability#REGIONS}: takes everything, keeps nothing.
+     * The store for a backend without {@link Capability#REGIONS}. Accepts and discards all writes.
      */
     RegionStore NONE = new NoRegions();
 
     /**
-     * One write.
+     * A put or a delete.
      *
-     * @param id region id, unsigned
-     * @param value {@code null} deletes the region if it is there
+     * @param id the region ID, unsigned
+     * @param value the encoded region, or {@code null} to delete the region if it exists
      */
     record Write(long id, Bytes value) {}
 
-    /** Receives regions. */
+    /** The callback for {@link #load}. */
     @FunctionalInterface
     interface Visitor {
         /**
-         * @param id region id, unsigned
-         * @param value never {@code null}; may be kept
+         * Receives one region.
+         *
+         * @param id the region ID, unsigned
+         * @param value the encoded region, never {@code null}; the visitor may retain it
          */
         void region(long id, Bytes value);
     }
 
     /**
-     * What {@link #load} has found.
+     * The result of {@link #load}.
      *
-     * @param regions how many the visitor received
-     * @param damage one line for the log that names file and place, if something was not readable
+     * @param regions number of regions passed to the visitor
+     * @param damage if data was unreadable, a one-line log message with the file and offset
      */
     record Loaded(long regions, Optional<String> damage) {}
 
     /**
-     * Hands out every region once, in no order, with its last value.
+     * Passes each region to the visitor once, with its latest value, in no particular order.
      *
-     * <p>What cannot be read is dropped, named in the answer, and not named again by a later load.
-     * In its place an older value of the region may come, or one that had been deleted: a caller
-     * that loads must expect regions that overlap, and keep the one of the newer epoch. A crash
-     * leaves such too, when it falls between the writes of one split.
+     * <p>Unreadable records are dropped and reported in the result; a later load does not report
+     * them again. Dropping a record can bring back an older value or a deleted region. The caller
+     * must therefore expect overlapping regions and keep the one with the newer epoch. A crash
+     * between the writes of one split also leaves overlapping regions.
      *
-     * <p>Thread: owner; blocks. Before the first load nothing is read; it may be repeated, and one
-     * that comes after a write shows it. Errors: what the visitor throws (the load may be
-     * repeated); FAILED. Rules: RGN-01, RGN-03.
+     * <p>Blocks; owner thread only. Nothing is read from disk before the first load. A load can be
+     * repeated, also after an exception from the visitor, which propagates. It reflects all earlier
+     * writes. See rules RGN-01 and RGN-03.
+     *
+     * @throws StorageException.Failed on an I/O error
      */
     Loaded load(Visitor visitor);
 
     /**
-     * Puts and deletes regions in this order; a later write to an id wins. Visible to the next
-     * {@link #load}, durable at the latest with the next {@link #sync}.
+     * Applies the puts and deletes in order; a later write to an ID wins. The next {@link #load}
+     * sees them, but they need not be durable until the next {@link #sync} (rule RGN-02).
      *
-     * <p>Shape: any number of writes; many at once cost less than each alone. Thread: owner; need
-     * not force the disk. It also gives back space, a little with each call. Errors: FULL, FAILED.
-     * Rules: RGN-02. RGN-04 the space on disk stays below three times that of the live regions,
-     * plus a constant that the backend's options set. RGN-07 after FULL the first of the writes may
-     * have been done; the call can be repeated, or left.
+     * <p>Batching writes is cheaper than making one call for each. Every call also reclaims some
+     * disk space. Owner thread only.
+     *
+     * <p>RGN-04: disk usage stays below three times the size of the live regions, plus a constant
+     * set by the backend's options.
+     *
+     * <p>RGN-07: after {@link StorageException.Full}, a prefix of the writes may have been applied.
+     * The caller may retry the call or drop it.
+     *
+     * @throws StorageException.Full if the disk is full
+     * @throws StorageException.Failed on an I/O error
      */
     void write(List<Write> writes);
 
     /**
-     * Blocks until everything written is on stable media. Called about once a second: what a crash
-     * takes since then is reported by the stores again.
+     * Blocks until all writes are on stable storage. The node calls this about once per second;
+     * heartbeats restore the later writes that a crash loses. Owner thread only. See rule RGN-02.
      *
-     * <p>Thread: owner. Errors: FAILED. Rules: RGN-02.
+     * @throws StorageException.Failed on an I/O error
      */
     void sync();
 
     /**
-     * Size of this store, from memory; zeros before the first {@link #load} or {@link #write}.
+     * The size of this store. All values are zero before the first {@link #load} or {@link #write}.
      *
      * @param regions number of live regions
-     * @param liveBytes bytes on disk that hold them, estimated
-     * @param totalBytes bytes on disk in all
+     * @param liveBytes estimated bytes on disk that hold live regions
+     * @param totalBytes total bytes on disk
      */
     record Usage(long regions, long liveBytes, long totalBytes) {}
 
-    /** Thread: any. */
+    /** Returns the size of this store from in-memory counters. Thread-safe. */
     Usage usage();
 }

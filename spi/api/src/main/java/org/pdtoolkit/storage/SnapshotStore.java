@@ -5,69 +5,83 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /**
- * Snapshot files, each written as a stream, checksummed, and published at once.
+ * Stores Raft snapshots, like etcd's snap directory (Raft §7). Each snapshot is written as a
+ * stream, checksummed, and published atomically.
  *
- * <p>Thread: any; one writer at a time. Source: etcd's snap directory, Raft §7.
+ * <p>Thread-safe, but only one writer may be open at a time.
  */
 public interface SnapshotStore {
     /**
-     * What a snapshot stands for.
+     * Identifies a snapshot.
      *
-     * @param index last log index it contains
+     * @param index index of the last log entry that the snapshot includes
      * @param term term of that entry
      * @param bytes size of the content
      */
     record SnapshotId(long index, long term, long bytes) {}
 
     /**
-     * A snapshot being written; closing without {@link #publish} discards it.
+     * A snapshot that is being written. Closing the writer without calling {@link #publish}
+     * discards the snapshot.
      *
-     * <p>Thread: one at a time.
+     * <p>Not thread-safe.
      */
     abstract class Writer implements AutoCloseable {
         /**
-         * Takes the content; memory stays bounded. Closing it is not needed. After an {@link
-         * java.io.IOException} of it the snapshot can only be discarded.
+         * Returns the stream to write the content to. The stream uses bounded memory and need not
+         * be closed. If it throws an {@link java.io.IOException}, the snapshot must be discarded.
          */
         public abstract OutputStream stream();
 
         /**
-         * Makes it durable and visible in one step; one of the same index is replaced.
+         * Atomically makes the snapshot durable and visible, replacing any snapshot with the same
+         * index.
          *
-         * <p>Errors: {@link IllegalStateException} when published or closed; FULL (not published,
-         * discard it), FAILED. Rules: SNP-01 content survives a crash after return. SNP-02 never
-         * seen before.
+         * <p>SNP-01: the content survives a crash after this method returns.
+         *
+         * <p>SNP-02: a snapshot is never visible before it is published.
+         *
+         * @throws IllegalStateException if the writer is already published or closed
+         * @throws StorageException.Full if the disk is full; the snapshot is not published and must
+         *     be discarded
+         * @throws StorageException.Failed on an I/O error
          */
         public abstract SnapshotId publish();
 
-        /** Idempotent. */
+        /** Discards the snapshot unless it was published. Idempotent. */
         @Override
         public abstract void close();
     }
 
-    /** The published snapshot with the highest index. Rules: SNP-02. */
+    /** Returns the published snapshot with the highest index, if any. See rule SNP-02. */
     Optional<SnapshotId> latest();
 
     /**
-     * Starts a snapshot that contains the log up to {@code (index, term)}.
+     * Starts writing a snapshot that covers the log up to {@code (index, term)}.
      *
-     * <p>Errors: {@link IllegalStateException} while another one is being written; FULL, FAILED.
+     * @throws IllegalStateException if another snapshot is being written
+     * @throws StorageException.Full if the disk is full
+     * @throws StorageException.Failed on an I/O error
      */
     Writer create(long index, long term);
 
     /**
-     * Content of a published snapshot; reading a damaged one fails with CORRUPT before a byte that
-     * is wrong is handed out. Memory: bounded.
+     * Opens the content of a published snapshot. The stream uses bounded memory. Both this method
+     * and the stream can throw {@link StorageException.Corrupt} and {@link
+     * StorageException.Failed}.
      *
-     * <p>Errors: {@link IllegalArgumentException} when there is no such snapshot; CORRUPT and
-     * FAILED, from here and from the stream. Rules: SNP-03.
+     * <p>SNP-03: reading a corrupt snapshot fails before any wrong byte is returned.
+     *
+     * @throws IllegalArgumentException if the snapshot does not exist
      */
     InputStream read(SnapshotId id);
 
     /**
-     * Deletes all but the newest {@code count}, the oldest first.
+     * Deletes all but the newest {@code count} snapshots, oldest first.
      *
-     * <p>Errors: FAILED. Rules: SNP-04 what was deleted stays deleted after a crash.
+     * <p>SNP-04: deleted snapshots do not reappear after a crash.
+     *
+     * @throws StorageException.Failed on an I/O error
      */
     void retain(int count);
 }

@@ -1,14 +1,14 @@
 package org.pdtoolkit.storage;
 
-/** The named key spaces of the ordered store; numbers are part of the disk format. */
+/** The key spaces of the ordered store. Their IDs are part of the disk format. */
 public enum Space {
-    /** MVCC history: revision to key-value record. */
+    /** The MVCC history, which maps revisions to key-value records. */
     HISTORY(1),
-    /** State of the replicated machine that has no revision: leases, members, marks. */
+    /** Replicated state that has no revision, such as leases, members and markers. */
     META(2),
     /**
-     * What a node keeps beside the replicated state; a snapshot does not replace it. Region
-     * metadata has a home of its own, {@link RegionStore}.
+     * Node-local data that is not replicated and that a snapshot does not replace. Despite the
+     * name, region metadata is kept in {@link RegionStore}.
      */
     REGIONS(3);
 

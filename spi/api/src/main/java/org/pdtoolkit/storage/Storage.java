@@ -3,43 +3,54 @@ package org.pdtoolkit.storage;
 /**
  * The open storage of one node.
  *
- * <p>Rules: STO-01 damaged bytes never change an answer: opening or reading fails with CORRUPT (or
- * INCOMPATIBLE), naming file and offset, or the damage hit nothing that counts. What a crash can
- * leave behind is no damage. STO-02 after FAILED every later call fails, until the storage is
- * opened anew. STO-03 after FULL every answer is as before, and the call can be repeated. STO-04 a
- * read that fails is answered with FAILED or CORRUPT, never with an answer. STO-05 on a read-only
- * file system opening fails with FAILED, names the directory and changes nothing. The rules about
- * damage and failures do not bind {@link #regions}, a cache with rules of its own.
+ * <p>STO-01: corrupt bytes never change the result of a read. Either opening or reading fails with
+ * {@link StorageException.Corrupt} (or {@link StorageException.Incompatible}) and names the file
+ * and offset, or the corruption affected only unused bytes. An incomplete write left by a crash is
+ * not corruption.
  *
- * <p>Thread: the log has one owner, the ordered store has one writing owner and any number of
- * readers, regions have an owner of their own; closing is for the thread that opened it, after the
- * owners stopped. No thread is to be interrupted inside a call: a backend may answer that with
- * FAILED.
+ * <p>STO-02: after {@link StorageException.Failed}, every call fails until the storage is reopened.
+ *
+ * <p>STO-03: after {@link StorageException.Full}, reads return the same results as before, and the
+ * call can be retried.
+ *
+ * <p>STO-04: a failed disk read throws {@code Failed} or {@code Corrupt} and never returns a
+ * result.
+ *
+ * <p>STO-05: on a read-only file system, opening throws {@code Failed} with the name of the
+ * directory and changes nothing.
+ *
+ * <p>The rules on corruption and failures do not apply to {@link #regions}, which is a cache with
+ * its own rules.
+ *
+ * <p>The log and the region store each have one owner thread. The ordered store has one writer
+ * thread and any number of readers. The thread that opened the storage closes it after the owners
+ * have stopped. Do not interrupt a thread during a call: the backend may throw {@code Failed}.
  */
 public interface Storage extends AutoCloseable {
-    /** The same object every time. Thread: any. */
+    /** Returns the Raft log, always the same instance. Thread-safe. */
     LogStore log();
 
-    /** The same object every time. Thread: any. */
+    /** Returns the snapshot store, always the same instance. Thread-safe. */
     SnapshotStore snapshots();
 
-    /** The same object every time. Thread: any. */
+    /** Returns the store of the applied state, always the same instance. Thread-safe. */
     OrderedStore ordered();
 
     /**
-     * Region metadata, with an owner of its own. The same object every time. Thread: any.
+     * Returns the region metadata store, always the same instance. Thread-safe.
      *
-     * <p>Rules: RGN-06 a backend without {@link Capability#REGIONS} has {@link RegionStore#NONE}.
+     * <p>RGN-06: a backend without {@link Capability#REGIONS} returns {@link RegionStore#NONE}.
      */
     default RegionStore regions() {
         return RegionStore.NONE;
     }
 
     /**
-     * Forces what is committed, releases the lock. Idempotent.
+     * Syncs all committed data and releases the directory lock. Idempotent.
      *
-     * <p>Errors: FULL (still open, every answer as before; may be repeated), FAILED (released all
-     * the same).
+     * @throws StorageException.Full if the disk is full; the storage stays open and unchanged, and
+     *     the call can be retried
+     * @throws StorageException.Failed on an I/O error; the lock is still released
      */
     @Override
     void close();

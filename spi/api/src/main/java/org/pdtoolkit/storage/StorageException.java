@@ -1,9 +1,9 @@
 package org.pdtoolkit.storage;
 
 /**
- * Failure of a storage, sorted by what the node must do about it.
+ * A storage failure. The subclass determines how the node must react.
  *
- * <p>The message names the file, what was wrong and what to do next.
+ * <p>The message names the file, the problem and the next step.
  */
 public abstract sealed class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public abstract sealed class StorageException extends RuntimeException {
         super(message, cause);
     }
 
-    /** No room; nothing was written; the call may be repeated when there is room again. */
+    /** The disk is full. Nothing was written, and the call can be retried after space is freed. */
     public static final class Full extends StorageException {
         private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,10 @@ public abstract sealed class StorageException extends RuntimeException {
         }
     }
 
-    /** Damage that a crash cannot explain. Never repaired silently. */
+    /**
+     * The data is corrupt in a way that a crash cannot cause. A backend never repairs this
+     * silently.
+     */
     public static final class Corrupt extends StorageException {
         private static final long serialVersionUID = 1L;
 
@@ -30,7 +33,7 @@ public abstract sealed class StorageException extends RuntimeException {
         }
     }
 
-    /** Another storage holds the directory. */
+    /** The data directory is locked by another open storage. */
     public static final class Locked extends StorageException {
         private static final long serialVersionUID = 1L;
 
@@ -39,7 +42,7 @@ public abstract sealed class StorageException extends RuntimeException {
         }
     }
 
-    /** Written by a version, or holding a format, that this one does not read; or a bad option. */
+    /** The data has a format or version that this backend cannot read, or an option is invalid. */
     public static final class Incompatible extends StorageException {
         private static final long serialVersionUID = 1L;
 
@@ -48,7 +51,7 @@ public abstract sealed class StorageException extends RuntimeException {
         }
     }
 
-    /** Read, write or force failed: the state of the media is unknown, stop the node. */
+    /** A read, write or fsync failed. The state of the disk is unknown, so the node must stop. */
     public static final class Failed extends StorageException {
         private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,10 @@
 package org.pdtoolkit.storage;
 
 /**
- * One configuration key of a backend.
+ * A configuration option of a backend.
  *
- * @param name key without the backend's prefix, lower case with dashes
- * @param defaultValue text form of the default
- * @param description one sentence, unit and bounds included
+ * @param name the key without the backend's prefix, in lower case with dashes
+ * @param defaultValue the default value as a string
+ * @param description one sentence that includes the unit and the allowed range
  */
 public record StorageOption(String name, String defaultValue, String description) {}

@@ -6,36 +6,48 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A storage backend, found by {@link java.util.ServiceLoader}.
+ * A storage backend, discovered through {@link java.util.ServiceLoader}.
  *
- * <p>Rules: PRV-01 {@link #name()} is lower case ASCII and unique. PRV-02 a provider whose {@link
- * #apiVersion()} differs from {@link #API_VERSION} is refused at start. PRV-03 at most one open
- * storage per directory, across processes. PRV-04 an unknown option is refused. PRV-05 a directory
- * that another backend or a newer disk format wrote is refused and left as it is; one of an older
- * format is brought to the current one, and a crash on the way does no harm.
+ * <p>PRV-01: {@link #name()} is unique and in lower-case ASCII.
+ *
+ * <p>PRV-02: the node rejects a provider at startup if its {@link #apiVersion()} differs from
+ * {@link #API_VERSION}.
+ *
+ * <p>PRV-03: a directory has at most one open storage, across all processes.
+ *
+ * <p>PRV-04: unknown options are rejected.
+ *
+ * <p>PRV-05: a directory written by another backend or in a newer disk format is rejected and left
+ * unchanged. A directory in an older format is migrated, and the migration is crash-safe.
  */
 public interface StorageProvider {
-    /** Version of these contracts; see the package for when it is raised. */
+    /** The version of this SPI. The package documentation says when it is incremented. */
     int API_VERSION = 1;
 
-    /** The word after {@code --storage}, for example {@code file}. */
+    /**
+     * Returns the value of {@code --storage} that selects this backend, for example {@code file}.
+     */
     String name();
 
-    /** The {@link #API_VERSION} that the backend was compiled against: its own constant. */
+    /** Returns the value of {@link #API_VERSION} that the backend was compiled against. */
     int apiVersion();
 
-    /** What it can do beyond the rules that bind every backend. */
+    /** Returns the optional features that this backend supports. */
     Set<Capability> capabilities();
 
-    /** The configuration keys that {@link #open} understands. */
+    /** Returns the options that {@link #open} accepts. */
     List<StorageOption> options();
 
     /**
-     * Opens the storage in {@code directory}, creating and locking it as needed.
+     * Opens and locks the storage in {@code directory}, creating it if necessary. Blocks; any
+     * thread may call this. See rules PRV-03, PRV-04 and PRV-05.
      *
-     * <p>Thread: any; blocks. Errors: LOCKED (another process or storage holds it), CORRUPT,
-     * INCOMPATIBLE (bad option; another backend or a newer version wrote it), FULL, FAILED. Rules:
-     * PRV-03, PRV-04, PRV-05.
+     * @throws StorageException.Locked if another process or storage has locked the directory
+     * @throws StorageException.Corrupt if the data is corrupt
+     * @throws StorageException.Incompatible if an option is invalid, or another backend or a newer
+     *     version wrote the directory
+     * @throws StorageException.Full if the disk is full
+     * @throws StorageException.Failed on an I/O error
      */
     Storage open(Path directory, Map<String, String> options);
 }

@@ -1,31 +1,32 @@
 /**
- * Contracts of the storage SPI: what a node needs to survive kill -9 and power loss.
+ * The storage SPI: the interfaces through which a node persists its state across kill -9 and power
+ * loss.
  *
- * <p>Start with {@link org.pdtoolkit.storage.StorageProvider}, then {@link
+ * <p>Start with {@link org.pdtoolkit.storage.StorageProvider}, then read {@link
  * org.pdtoolkit.storage.LogStore} (the Raft log and hard state), {@link
  * org.pdtoolkit.storage.OrderedStore} (applied state), {@link org.pdtoolkit.storage.SnapshotStore}
- * and {@link org.pdtoolkit.storage.RegionStore} (a cache of region metadata). May import the JDK
- * and {@code org.pdtoolkit.bytes} only. Each numbered rule has a test of the same number in the kit
- * ({@code spi/tck}).
+ * and {@link org.pdtoolkit.storage.RegionStore} (a cache of region metadata). Each numbered rule
+ * has a test with the same number in the compatibility kit ({@code spi/tck}). See also {@code
+ * pd-node/docs/STORAGE.md}. This package may import only the JDK and {@code org.pdtoolkit.bytes}.
  *
- * <p>Units: an index and a term are unsigned 64-bit numbers, sizes are bytes. Errors: every method
- * may throw {@link org.pdtoolkit.storage.StorageException.Failed}, and {@link
- * IllegalStateException} once the storage is closed; what else it throws is named at the method.
+ * <p>Indexes and terms are unsigned 64-bit numbers, and sizes are in bytes. Every method may throw
+ * {@link org.pdtoolkit.storage.StorageException.Failed}, and {@link IllegalStateException} once the
+ * storage is closed. Each method documents its other exceptions.
  *
- * <p>Versions. What changes here is one of three things, and {@code signatures.txt} beside the
- * tests changes in the same commit:
+ * <p>Versions: a change to this SPI must update the test resource {@code signatures.txt} in the
+ * same commit. There are three kinds of change:
  *
  * <ol>
- *   <li>An addition that a backend may ignore (a default method, a constant of {@link
- *       org.pdtoolkit.storage.Capability}): nothing else to do.
- *   <li>Anything that an existing backend could notice (a method without a default, a record
- *       component, another meaning of a rule): {@link
- *       org.pdtoolkit.storage.StorageProvider#API_VERSION} is raised, and a node refuses backends
- *       of another version at start.
- *   <li>A stricter kit: a backend that now fails had a fault. No version changes.
+ *   <li>An addition that backends may ignore, such as a default method or a {@link
+ *       org.pdtoolkit.storage.Capability} constant, keeps the version.
+ *   <li>A change that can affect an existing backend, such as an abstract method, a record
+ *       component or a changed rule, increments {@link
+ *       org.pdtoolkit.storage.StorageProvider#API_VERSION}. The node rejects backends of another
+ *       version at startup.
+ *   <li>A stricter test in the kit keeps the version: a backend that now fails already had a bug.
  * </ol>
  *
- * The disk format of a backend has a number of its own ({@link
- * org.pdtoolkit.storage.support.StorageFormat}) and an ordered list of migrations.
+ * <p>Each backend versions its disk format separately ({@link
+ * org.pdtoolkit.storage.support.StorageFormat}) and has an ordered list of migrations.
  */
 package org.pdtoolkit.storage;

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Everything that a backend compiles against, listed in {@code signatures.txt}. What changes there
- * is read in review: the package's Javadoc says what it means for the version. Written anew with
- * {@code -Dtestdata.rewrite=true}.
+ * Checks that {@code signatures.txt} lists the public API that backends compile against, so that
+ * API changes show up in review. The package Javadoc says when a change needs a new API version.
+ * Regenerate the file with {@code -Dtestdata.rewrite=true}.
  */
 class SignaturesTest {
     private static final Path LIST =

@@ -7,17 +7,19 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.Space;
 
 /**
- * What the contracts ask of arguments, refused with the same words by every backend.
+ * Argument checks that the storage interfaces require, shared so that all backends report the same
+ * errors.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Contract {
     private Contract() {}
 
     /**
-     * Entries that an append may bring to a log that holds {@code [first, last]}.
+     * Validates entries to append to a log that holds {@code [first, last]}. See rule LOG-03.
      *
-     * <p>Errors: {@link IllegalArgumentException}. Rules: LOG-03.
+     * @throws IllegalArgumentException if the entries are not consecutive or start outside {@code
+     *     [first, last + 1]}
      */
     public static void requireConsecutive(List<LogRecord> entries, long first, long last) {
         if (entries.isEmpty()) {
@@ -26,62 +28,81 @@ public final class Contract {
         long expected = entries.get(0).index();
         if (expected < first || expected > last + 1) {
             throw new IllegalArgumentException(
-                    "first index " + expected + " outside of [" + first + ", " + (last + 1) + "]");
+                    "first appended index "
+                            + expected
+                            + " is outside ["
+                            + first
+                            + ", "
+                            + (last + 1)
+                            + "]");
         }
         for (LogRecord entry : entries) {
             if (entry.index() != expected) {
                 throw new IllegalArgumentException(
-                        "index " + entry.index() + " where " + expected + " was due");
+                        "entries are not consecutive: got index "
+                                + entry.index()
+                                + ", expected "
+                                + expected);
             }
             expected++;
         }
     }
 
     /**
-     * An index of {@code [lowest, highest]}.
+     * Checks that {@code index} is in {@code [lowest, highest]}.
      *
-     * <p>Errors: {@link IndexOutOfBoundsException}.
+     * @throws IndexOutOfBoundsException if it is not
      */
     public static void requireIndex(long index, long lowest, long highest) {
         if (index < lowest || index > highest) {
             throw new IndexOutOfBoundsException(
-                    "index " + index + " outside of [" + lowest + ", " + highest + "]");
+                    "index " + index + " is outside [" + lowest + ", " + highest + "]");
         }
     }
 
     /**
-     * Entries {@code [from, until)} of a log that holds {@code [first, last]}.
+     * Checks that a log with the entries {@code [first, last]} contains the range {@code [from,
+     * until)}.
      *
-     * <p>Errors: {@link IndexOutOfBoundsException}.
+     * @throws IndexOutOfBoundsException if it does not
      */
     public static void requireRange(long from, long until, long first, long last) {
         if (from < first || until < from || until > last + 1) {
             throw new IndexOutOfBoundsException(
-                    "[" + from + ", " + until + ") outside of [" + first + ", " + (last + 1) + ")");
+                    "["
+                            + from
+                            + ", "
+                            + until
+                            + ") is outside the log range ["
+                            + first
+                            + ", "
+                            + (last + 1)
+                            + ")");
         }
     }
 
     /**
-     * An applied state that may follow this one.
+     * Checks that the applied index does not decrease. See rule ORD-05.
      *
-     * <p>Errors: {@link IllegalArgumentException}. Rules: ORD-05.
+     * @throws IllegalArgumentException if {@code next} has a lower index than {@code now}
      */
     public static void requireForward(AppliedState now, AppliedState next) {
         if (next.index() < now.index()) {
             throw new IllegalArgumentException(
-                    "applied index goes back from " + now.index() + " to " + next.index());
+                    "applied index must not decrease from " + now.index() + " to " + next.index());
         }
     }
 
     /**
-     * A write that may be part of a replacement.
+     * Validates a write passed to {@code OrderedStore.replace}. See rule ORD-07.
      *
-     * <p>Errors: {@link IllegalArgumentException}. Rules: ORD-07.
+     * @throws IllegalArgumentException if the write is not a put into {@code HISTORY} or {@code
+     *     META}
      */
     public static void requireReplacement(Batch.Write write) {
         if (write.value() == null || write.space() == Space.REGIONS) {
             throw new IllegalArgumentException(
-                    "a replacement holds puts into HISTORY and META only, got " + write);
+                    "replace accepts only puts into HISTORY and META, got " + write);
         }
     }
 }

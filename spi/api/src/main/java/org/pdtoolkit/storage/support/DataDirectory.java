@@ -14,42 +14,42 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * A data directory, made durably, locked, and known to hold one format of one backend.
+ * A locked data directory whose backend and format version have been validated.
  *
  * <pre>
- * LOCK      held while open; pid of the holder as text
+ * LOCK      locked while open; contains the PID of the lock holder
  * FORMAT    see {@link StorageFormat}
- * …         what the backend keeps
+ * …         the backend's own files
  * </pre>
  *
- * <p>Thread: any; closing once.
+ * <p>Any thread may use an instance, but only one may close it.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "LOCK";
     private static final int HOLDER_BYTES_MAX = 256;
 
     /**
-     * Directories held by this process. POSIX drops a process's locks on a file when it closes any
-     * descriptor of it, so a second attempt of this process must not even open the file.
+     * Directories locked by this process. POSIX releases a process's locks on a file when the
+     * process closes any descriptor of that file, so a second attempt in this process must not even
+     * open the lock file.
      */
     private static final Set<String> HELD = ConcurrentHashMap.newKeySet();
 
     /**
-     * One step of a disk format, from one version to the next. It may be interrupted at any point
-     * and is then run again, so it must accept what it left behind.
+     * Upgrades a disk format by one version. A crash can interrupt a migration at any point, after
+     * which it runs again, so it must handle its own partial results.
      */
     public interface Migration {
         void run(Path directory) throws IOException;
     }
 
     /**
-     * The formats of a backend.
+     * Describes the disk format versions of a backend.
      *
      * @param backend name of the provider
-     * @param migrations step {@code i} leads from version {@code i + 1} to {@code i + 2}; the
-     *     version that this program writes is one more than their number
-     * @param unmarked tells the version of a directory without {@code FORMAT}: 0 for one that this
-     *     backend has not written to
+     * @param migrations element {@code i} upgrades version {@code i + 1} to {@code i + 2}, so the
+     *     current version is {@code migrations.size() + 1}
+     * @param unmarked detects the version of a directory without a {@code FORMAT} file
      */
     public record Formats(String backend, List<Migration> migrations, Unmarked unmarked) {
         StorageFormat current() {
@@ -57,7 +57,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** See {@link Formats}. */
+    /**
+     * Detects the format version of a directory without a {@code FORMAT} file. Returns 0 if this
+     * backend has not written to the directory.
+     */
     public interface Unmarked {
         int version(Path directory) throws IOException;
     }
@@ -73,12 +76,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the directory if there is none, locks it, and brings it to the current format.
+     * Creates the directory if necessary, locks it, and migrates it to the current format. See
+     * rules PRV-03 and PRV-05.
      *
-     * <p>Errors: {@link StorageException.Locked} with the pid of the holder; {@link
-     * StorageException.Incompatible} when another backend or a newer version wrote it; {@link
-     * StorageException.Corrupt} for a damaged {@code FORMAT}; {@link StorageException.Full}; {@link
-     * StorageException.Failed}. Rules: PRV-03, PRV-05.
+     * @throws StorageException.Locked if the directory is in use; the message has the holder's PID
+     * @throws StorageException.Incompatible if another backend or a newer version wrote it
+     * @throws StorageException.Corrupt if the {@code FORMAT} file is corrupt
+     * @throws StorageException.Full if the disk is full
+     * @throws StorageException.Failed on an I/O error
      */
     public static DataDirectory open(Path path, Formats formats) {
         try {
@@ -134,7 +139,7 @@ public final class DataDirectory implements AutoCloseable {
                 path
                         + ": in use by "
                         + (holder.isEmpty() ? "another process" : "process " + holder)
-                        + ". Stop it, or choose another data directory");
+                        + ". Stop that process, or choose another data directory");
     }
 
     private static String holder(Path file) {
@@ -144,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
             }
             return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
         } catch (IOException e) {
-            return ""; // only for the message: the lock itself has already been refused
+            return ""; // The PID is only needed for the error message.
         }
     }
 
@@ -169,9 +174,9 @@ public final class DataDirectory implements AutoCloseable {
                     path.resolve(StorageFormat.FILE)
                             + ": written in "
                             + marked.orElse(current)
-                            + ", this program reads up to version "
+                            + ", but this program reads only up to version "
                             + current.version()
-                            + ". Use the program that wrote it, or a newer one");
+                            + ". Use the release that wrote the directory, or a newer one");
         }
         if (version == 0) {
             current.write(path);
@@ -187,7 +192,11 @@ public final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Releases the lock. Idempotent. Errors: {@link StorageException.Failed}. */
+    /**
+     * Releases the lock. Idempotent.
+     *
+     * @throws StorageException.Failed on an I/O error
+     */
     @Override
     public void close() {
         if (lock.isOpen()) {

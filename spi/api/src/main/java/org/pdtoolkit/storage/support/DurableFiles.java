@@ -14,25 +14,27 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * File operations that survive a loss of power, and files that only their owner can read.
+ * File operations that survive a power loss. New files and directories are accessible only to their
+ * owner.
  *
- * <p>Thread: safe. An interrupt during a call closes the file (a property of {@link FileChannel});
- * the owners of a storage are not to be interrupted.
+ * <p>Thread-safe. Do not interrupt a calling thread, because an interrupt closes the {@link
+ * FileChannel}.
  */
 public final class DurableFiles {
-    /** A disk with less free than this is full: what fails on it fails for that. */
+    /** With less free space than this, a failed write is attributed to a full disk. */
     private static final long ROOM_BYTES_MIN = 1 << 20;
 
-    /** End of the name of a file that is not complete; what a crash left of it may be deleted. */
+    /** The suffix of incomplete files. Such files can be deleted after a crash. */
     public static final String TEMPORARY = ".tmp";
 
     private DurableFiles() {}
 
-    /** Creates the directory and its parents, mode 0700, each durably. */
+    /** Durably creates the directory and any missing parents with mode 0700. */
     public static void createDirectories(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (Files.isDirectory(directory)) {
-            // The process before this one may have been killed between making and syncing it.
+            // The previous process may have been killed after creating the directory but before
+            // syncing it.
             syncIfReadable(parent);
             return;
         }
@@ -51,7 +53,7 @@ public final class DurableFiles {
                 syncDirectory(directory);
             }
         } catch (AccessDeniedException e) {
-            return; // made by someone else, as is what leads to it
+            return; // Another user created this directory, so it needs no sync.
         }
     }
 
@@ -62,7 +64,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Opens a file; one that is created gets mode 0600. */
+    /** Opens a file. A newly created file gets mode 0600. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return FileChannel.open(file, Set.of(options), attributes(file, "rw-------"));
     }
@@ -76,7 +78,7 @@ public final class DurableFiles {
         };
     }
 
-    /** Gives {@code file} this content in one step that a crash does not divide, durably. */
+    /** Atomically and durably replaces the content of {@code file}. */
     public static void replace(Path file, byte[] content) throws IOException {
         Path made = file.resolveSibling(file.getFileName() + TEMPORARY);
         try (FileChannel channel =
@@ -95,16 +97,16 @@ public final class DurableFiles {
         syncDirectory(file.toAbsolutePath().getParent());
     }
 
-    /** Atomically gives {@code from} the name {@code to}, replacing what had it. */
+    /** Atomically renames {@code from} to {@code to}, replacing any existing file. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**
-     * Whether a write failed for lack of room. The text comes from the C library and may be
-     * translated, so the free space is asked as well.
+     * Returns whether a write failed because the disk is full. The exception message comes from the
+     * C library and may be localized, so the free space is checked as well.
      *
-     * @param bytes size of the write, 0 if it is not known
+     * @param bytes size of the write, or 0 if unknown
      */
     public static boolean isOutOfSpace(Path file, long bytes, IOException failure) {
         try {

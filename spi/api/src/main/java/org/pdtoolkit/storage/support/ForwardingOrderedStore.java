@@ -6,12 +6,12 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * An ordered store that passes every call on to another, for those that change one of them.
+ * An ordered store that forwards every call to a delegate. Subclasses override individual methods.
  *
- * <p>Thread: as that store's.
+ * <p>The delegate's threading rules apply.
  */
 public class ForwardingOrderedStore implements OrderedStore {
-    /** What the calls go to. */
+    /** The delegate. */
     protected final OrderedStore inner;
 
     public ForwardingOrderedStore(OrderedStore inner) {

@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Remembers the first failure of a storage and refuses everything after it.
+ * Records the first I/O failure of a storage and makes all later calls fail.
  *
- * <p>After a failed force the kernel may have dropped the dirty pages and report success the next
- * time, so no later answer of the same storage can be trusted. Thread: any.
+ * <p>After a failed fsync, the kernel may drop the dirty pages and report success for the next
+ * fsync, so no later result of the storage can be trusted. Thread-safe.
  */
 public final class Fuse {
     private volatile String blown;
     private volatile boolean closed;
 
-    /** Fails when an earlier call failed or the storage is closed. */
+    /** Throws if an earlier call failed or the storage is closed. */
     public void check() {
         if (blown != null) {
             throw new StorageException.Failed(
@@ -25,7 +25,7 @@ public final class Fuse {
         }
     }
 
-    /** Records the failure and returns what to throw. */
+    /** Records the failure and returns the exception to throw. */
     public StorageException fail(String action, Path file, IOException cause) {
         String message =
                 file
@@ -33,15 +33,15 @@ public final class Fuse {
                         + action
                         + " failed ("
                         + cause.getMessage()
-                        + "); the state of the media is unknown. Stop the node, check the disk and"
-                        + " its kernel messages, then start again or rebuild this member";
+                        + "); the state of the media is unknown. Stop the node, check the disk"
+                        + " and the kernel log, then restart or rebuild this member";
         if (blown == null) {
             blown = message;
         }
         return new StorageException.Failed(message, cause);
     }
 
-    /** No room: nothing was written. */
+    /** Returns the exception for a write that had no effect because the disk is full. */
     public static StorageException full(Path file, IOException cause) {
         return new StorageException.Full(
                 file + ": no space left on device; nothing was written. Free space and retry",
@@ -49,9 +49,9 @@ public final class Fuse {
     }
 
     /**
-     * Damage that a crash cannot explain.
+     * Returns the exception for corruption that a crash cannot have caused.
      *
-     * @param offset of the damage in {@code file}, bytes
+     * @param offset byte offset of the corruption in {@code file}
      */
     public static StorageException corrupt(Path file, long offset, String found, String expected) {
         return new StorageException.Corrupt(
@@ -62,16 +62,17 @@ public final class Fuse {
                         + found
                         + ", expected "
                         + expected
-                        + ". A crash does not do this: keep a copy of the data directory, then"
-                        + " restore it from a backup or remove this member and add it again empty");
+                        + ". A crash cannot cause this damage. Keep a copy of the data"
+                        + " directory, then restore from a backup, or remove this member and"
+                        + " add it again with an empty data directory");
     }
 
-    /** Whether a call has failed. */
+    /** Returns whether a failure has been recorded. */
     public boolean blown() {
         return blown != null;
     }
 
-    /** Refuses every later call: the storage is closed. */
+    /** Marks the storage as closed, so that {@link #check} throws from now on. */
     public void close() {
         closed = true;
     }

@@ -8,25 +8,25 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageOption;
 
 /**
- * A configuration key whose value is a whole number.
+ * A backend option with an integer value.
  *
- * @param meaning one sentence without its full stop, unit included
+ * @param meaning a one-sentence description that includes the unit, without the final period
  * @param min smallest allowed value
  * @param max largest allowed value
  */
 public record NumberOption(String name, long defaultValue, long min, long max, String meaning) {
-    /** The key as a provider declares it. */
+    /** Returns this option in the form that a provider declares. */
     public StorageOption declared() {
         return new StorageOption(
                 name, Long.toString(defaultValue), meaning + ", " + min + " to " + max + ".");
     }
 
     /**
-     * The value of each known option, in their order.
+     * Parses the options and returns their values in the order of {@code known}.
      *
-     * <p>Errors: {@link StorageException.Incompatible} that names every problem at once.
-     *
-     * @param texts what the operator set; what is missing has its default
+     * @param texts the configured values by name; a missing option gets its default
+     * @throws StorageException.Incompatible if any option is unknown or invalid; the message lists
+     *     all problems
      */
     public static long[] read(String backend, List<NumberOption> known, Map<String, String> texts) {
         List<String> problems = new ArrayList<>();
@@ -42,7 +42,7 @@ public record NumberOption(String name, long defaultValue, long min, long max, S
                             + backend
                             + "\": "
                             + String.join("; ", problems)
-                            + "; options are "
+                            + "; valid options are "
                             + String.join(", ", known.stream().map(NumberOption::name).toList()));
         }
         return values;
@@ -58,9 +58,9 @@ public record NumberOption(String name, long defaultValue, long min, long max, S
                 return value;
             }
         } catch (NumberFormatException e) {
-            // reported below, like a number out of bounds
+            // Reported below, in the same way as a number that is out of range.
         }
-        problems.add(name + " = \"" + text + "\": expected a number " + min + " to " + max);
+        problems.add(name + " = \"" + text + "\": expected a number from " + min + " to " + max);
         return defaultValue;
     }
 }

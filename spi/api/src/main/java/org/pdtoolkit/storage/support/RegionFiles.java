@@ -7,27 +7,28 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Region metadata in files of a directory of its own, for every backend that has files.
+ * A log-structured {@link RegionStore} in its own directory, usable by any file-based backend.
  *
  * <pre>
- * 0000007.regions   record | record | … | record    the number is hexadecimal
- * 0000008.regions   record | record | …             the newest grows
+ * 0000007.regions   record | record | … | record    the file number is hexadecimal
+ * 0000008.regions   record | record | …             writes append to the newest file
  * </pre>
  *
- * See {@link RegionRecord} for the bytes. A later record of a region wins. When the bytes that no
- * region needs exceed those that live and an allowance, each write also copies a part of the oldest
- * file to the end, and a file of which everything was copied is deleted. Nothing is made until the
- * first write, and a directory that is not there is an empty store.
+ * <p>See {@link RegionRecord} for the record format. The latest record of a region wins. When
+ * garbage exceeds the live bytes plus an allowance, each write also compacts part of the oldest
+ * file by copying its live records to the newest. A fully copied file is deleted. The directory is
+ * created by the first write; a missing directory is an empty store.
  *
- * <p>Thread: as the contract; {@link #close} after the owner stopped.
+ * <p>The threading rules of {@link RegionStore} apply. Call {@link #close} after the owner thread
+ * has stopped.
  */
 public final class RegionFiles implements RegionStore, AutoCloseable {
     private static final int PART_BYTES_MAX = 8 << 20;
 
-    /** A write looks through this share of a file to be copied, */
+    /** During compaction, each write processes at least 1/SLICES of a full file. */
     private static final int SLICES = 32;
 
-    /** or through this many times its own bytes, so that copying always catches up. */
+    /** Each write compacts at least this multiple of its own size, so that compaction keeps up. */
     private static final int SLICE_FACTOR = 4;
 
     private final Path directory;
@@ -35,7 +36,7 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     private final int partBytes;
     private RegionLog log;
 
-    /** The file being copied, or {@code null}; {@link #copying} is its number. */
+    /** The file being compacted, or {@code null}. {@link #copying} is its file number. */
     private RegionScan copied;
 
     private int copying;
@@ -46,7 +47,10 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param allowance bytes that no region needs but may stay, at least 1024
+     * Creates the store without accessing the disk.
+     *
+     * @param allowance bytes of garbage tolerated in addition to the size of the live data, at
+     *     least 1024
      */
     public RegionFiles(Path directory, long allowance) {
         this.directory = directory;
@@ -64,7 +68,9 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
         }
         if (failure != null) {
             throw new StorageException.Failed(
-                    "region metadata is not kept since an earlier failure: " + failure, null);
+                    "region metadata is no longer persisted because of an earlier failure: "
+                            + failure,
+                    null);
         }
         try {
             work.run();
@@ -85,8 +91,8 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
         failure = directory + ": " + action + " failed (" + e.getMessage() + ")";
         return new StorageException.Failed(
                 failure
-                        + "; region metadata is not kept until the next start. Check the disk and"
-                        + " its kernel messages",
+                        + "; region metadata is not kept until the next start. Check the disk"
+                        + " and the kernel log",
                 e);
     }
 
@@ -123,7 +129,7 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
                 });
     }
 
-    /** Carries copying on in proportion to what was written. */
+    /** Continues compaction by an amount proportional to {@code bytesWritten}. */
     private void copy(long bytesWritten) throws IOException {
         long left = Math.max(partBytes / SLICES, bytesWritten * SLICE_FACTOR);
         try {
@@ -141,7 +147,7 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
                 }
             }
         } catch (RegionLog.NoRoom later) {
-            return; // what the caller wrote is there; the next write tries again
+            return; // The caller's write succeeded; the next write retries compaction.
         }
     }
 
@@ -175,9 +181,9 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     }
 
     /**
-     * Forces what was written. Idempotent.
+     * Syncs pending writes and closes the store. Idempotent.
      *
-     * <p>Errors: {@link StorageException.Failed}, closed all the same.
+     * @throws StorageException.Failed on an I/O error; the store is still closed
      */
     @Override
     public void close() {

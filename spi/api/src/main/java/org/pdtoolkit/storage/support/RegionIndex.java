@@ -1,13 +1,13 @@
 package org.pdtoolkit.storage.support;
 
 /**
- * Where the live record of each region stands: a hash table of two numbers a region.
+ * A primitive hash table from region ID to the location ("place") of the region's live record.
  *
- * <p>Open addressing, linear probing, at most three quarters full: 21 to 43 bytes a region. Thread:
- * one.
+ * <p>Uses open addressing with linear probing and a maximum load factor of 0.75, which takes 21 to
+ * 43 bytes per region. Not thread-safe.
  */
 final class RegionIndex {
-    /** No place: every real one differs from it. */
+    /** Marks an absent entry. No real location has this value. */
     static final long NONE = 0;
 
     private static final int START = 16;
@@ -34,7 +34,7 @@ final class RegionIndex {
         return places[slot(id)];
     }
 
-    /** Returns the place before, or {@link #NONE}. */
+    /** Sets the location of a region and returns the previous one, or {@link #NONE}. */
     long put(long id, long place) {
         int slot = slot(id);
         long before = places[slot];
@@ -60,7 +60,7 @@ final class RegionIndex {
         }
     }
 
-    /** Returns the place before, or {@link #NONE}. */
+    /** Removes a region and returns its location, or {@link #NONE}. */
     long remove(long id) {
         int slot = slot(id);
         long before = places[slot];
@@ -69,7 +69,7 @@ final class RegionIndex {
         }
         size--;
         places[slot] = NONE;
-        // Those behind the gap may have been pushed there by what is gone: put each in again.
+        // Reinsert the following entries, which may have collided with the removed one.
         int mask = ids.length - 1;
         for (int next = slot + 1 & mask; places[next] != NONE; next = next + 1 & mask) {
             long place = places[next];

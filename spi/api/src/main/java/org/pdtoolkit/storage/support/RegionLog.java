@@ -17,16 +17,16 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.RegionStore;
 
 /**
- * The files of region metadata, and where in them each region stands.
+ * Manages the region metadata files and the index of each region's live record.
  *
- * <p>A file is forced before the next one is made, so a crash tears the newest only. What is
- * written counts once {@link #flush} has returned.
+ * <p>A file is synced before the next one is created, so a crash can tear only the newest file.
+ * Writes take effect when {@link #flush} returns.
  *
- * <p>Thread: one. After an {@link IOException} other than {@link NoRoom} nothing is known about the
- * files.
+ * <p>Not thread-safe. After an {@link IOException} other than {@link NoRoom}, the state of the
+ * files is unknown.
  */
 final class RegionLog implements AutoCloseable {
-    /** The disk is full; what was written since the last {@link #flush} is not there. */
+    /** The disk is full. All writes since the last {@link #flush} were discarded. */
     static final class NoRoom extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -39,12 +39,13 @@ final class RegionLog implements AutoCloseable {
     private static final int NUMBER_MAX = 0xfff_ffff;
     private static final int BUFFER_BYTES = 256 << 10;
 
-    // A place is file number (28 bits) | offset (21) | size (15), both in units of a record.
+    // A record's location packs the file number (28 bits), offset (21) and size (15). Offset and
+    // size are in multiples of {@link RegionRecord#UNIT}.
     private static final int OFFSET_BITS = 21;
     private static final int SIZE_BITS = 15;
     private static final int SIZE_MAX = (1 << SIZE_BITS) - 1;
 
-    /** One file. */
+    /** The total and garbage bytes of one file. */
     private static final class Part {
         private long bytes;
         private long garbage;
@@ -64,14 +65,14 @@ final class RegionLog implements AutoCloseable {
     private String firstBad;
 
     /**
-     * @param partBytes size at which a file is followed by a new one
+     * @param partBytes file size at which a new file is started
      */
     private RegionLog(Path directory, int partBytes) {
         this.directory = directory;
         this.partBytes = partBytes;
     }
 
-    /** Reads all files, newest first, so that each region is handed out once. */
+    /** Reads all files, newest first, and passes the latest value of each region to the visitor. */
     static RegionLog open(Path directory, int partBytes, RegionStore.Visitor visitor)
             throws IOException {
         RegionLog log = new RegionLog(directory, partBytes);
@@ -108,7 +109,7 @@ final class RegionLog implements AutoCloseable {
         }
     }
 
-    /** Numbers of the files, the newest first. */
+    /** Returns the file numbers, newest first. */
     private static List<Integer> numbers(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -160,9 +161,9 @@ final class RegionLog implements AutoCloseable {
         return units << SIZE_BITS | Math.min(size / RegionRecord.UNIT, SIZE_MAX);
     }
 
-    /** Goes on at the end of the newest file, without what a crash tore. */
+    /** Reopens the newest file for appending and truncates a torn tail. */
     private void resume(int number, int end, boolean torn) throws IOException {
-        // The process before this one may have been killed before it forced the name or the bytes.
+        // The previous process may have been killed before it synced the directory or the data.
         DurableFiles.createDirectories(directory);
         DurableFiles.syncDirectory(directory);
         channel = DurableFiles.open(path(number), StandardOpenOption.WRITE);
@@ -174,7 +175,7 @@ final class RegionLog implements AutoCloseable {
         dirty = end > 0;
     }
 
-    /** What was damaged, for a log; empty if nothing was. */
+    /** Returns a log message that describes the corruption found, or empty if there was none. */
     Optional<String> damage() {
         return badPlaces == 0
                 ? Optional.empty()
@@ -183,8 +184,8 @@ final class RegionLog implements AutoCloseable {
                                 + badPlaces
                                 + (badPlaces == 1 ? " place, " : " places, the first in ")
                                 + firstBad
-                                + "; what stood there is dropped until stores report it again."
-                                + " Check the disk and its kernel messages");
+                                + "; the affected records were dropped and will be restored by"
+                                + " region heartbeats. Check the disk and the kernel log");
     }
 
     int regions() {
@@ -195,7 +196,7 @@ final class RegionLog implements AutoCloseable {
         return totalBytes;
     }
 
-    /** Bytes on disk that no region needs. */
+    /** Returns the bytes on disk that do not belong to a live record. */
     long garbage() {
         return garbage;
     }
@@ -226,7 +227,7 @@ final class RegionLog implements AutoCloseable {
     private void startPart() throws IOException {
         int number = parts.isEmpty() ? 1 : parts.lastKey() + 1;
         if (number > NUMBER_MAX) {
-            throw new IOException("no number is left for another file");
+            throw new IOException("cannot create another region file: file numbers are exhausted");
         }
         force();
         Path path = path(number);
@@ -258,7 +259,7 @@ final class RegionLog implements AutoCloseable {
         return DurableFiles.isOutOfSpace(path, bytes, e) ? new NoRoom(e) : e;
     }
 
-    /** Hands everything to the operating system; from then on it counts. */
+    /** Writes the buffered records to the file, without fsync, and updates the index. */
     void flush() throws IOException {
         int bytes = buffer.flip().limit();
         try {
@@ -272,7 +273,7 @@ final class RegionLog implements AutoCloseable {
             IOException sorted = sorted(path(parts.lastKey()), bytes, e);
             if (sorted instanceof NoRoom) {
                 channel.truncate(tail);
-                channel.force(true); // else what was written could follow a shorter record
+                channel.force(true); // Keeps the partial write from reappearing later.
             }
             throw sorted;
         } finally {
@@ -283,7 +284,7 @@ final class RegionLog implements AutoCloseable {
         }
     }
 
-    /** Takes what is in the buffer, written at the tail, into the index. */
+    /** Updates the index and the byte counts for the buffered records just written at the tail. */
     private void count() {
         int number = parts.isEmpty() ? 0 : parts.lastKey();
         for (int at = 0; at < buffer.limit(); ) {
@@ -315,7 +316,7 @@ final class RegionLog implements AutoCloseable {
         }
     }
 
-    /** Blocks until everything flushed is on stable media. */
+    /** Blocks until all flushed records are on stable storage. */
     void force() throws IOException {
         if (!dirty) {
             return;
@@ -327,30 +328,30 @@ final class RegionLog implements AutoCloseable {
                 append(0, RegionRecord.FORCED, null);
                 flush();
             } catch (NoRoom full) {
-                return; // it only helps to tell damage from a torn end
+                return; // The marker only helps to distinguish corruption from a torn tail.
             } finally {
                 dirty = false;
             }
         }
     }
 
-    /** The oldest file if it is not the newest as well, else -1. */
+    /** Returns the number of the oldest file, or -1 if there are fewer than two files. */
     int oldest() {
         return parts.size() < 2 ? -1 : parts.firstKey();
     }
 
-    /** Reads a file that is no longer written. */
+    /** Reads a file that is no longer appended to. */
     void read(int number, RegionScan scan) throws IOException {
         scan.read(path(number), number, false);
     }
 
-    /** Writes a record of an older file again if it is what counts of its region. */
+    /** Copies a record from an older file to the newest file if the record is still needed. */
     void copy(int number, RegionScan scan, int record) throws IOException {
         long id = scan.id(record);
         long place = index.get(id);
         if (scan.deletes(record)) {
             if (place == RegionIndex.NONE && number != parts.firstKey()) {
-                append(id, RegionRecord.DELETED, null); // an older file may have the region
+                append(id, RegionRecord.DELETED, null); // An older file may hold the region.
             }
         } else if (place == place(number, scan.start(record), scan.size(record))) {
             Bytes value = scan.value(record);
@@ -362,14 +363,18 @@ final class RegionLog implements AutoCloseable {
     void delete(int number) throws IOException {
         force();
         Files.deleteIfExists(path(number));
-        // Durable before the next is deleted, which may hold the deletion of a region in this one.
+        // Persist this deletion first: the next file to be deleted may hold the tombstone of a
+        // region in this one.
         DurableFiles.syncDirectory(directory);
         Part part = parts.remove(number);
         totalBytes -= part.bytes;
         garbage -= part.garbage;
     }
 
-    /** Moves what is left in damaged files, so that the damage is met once. */
+    /**
+     * Copies the readable records out of corrupt files and deletes those files, so that the
+     * corruption is reported only once.
+     */
     private void replaceDamaged(TreeSet<Integer> damaged, RegionScan scan) throws IOException {
         try {
             for (int number : damaged) {
@@ -384,7 +389,7 @@ final class RegionLog implements AutoCloseable {
                 delete(number);
             }
         } catch (NoRoom later) {
-            return; // the next load meets it again
+            return; // The next load finds the corrupt files again and retries.
         }
     }
 

@@ -5,20 +5,20 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * One record of a region file, on a 16-byte boundary, big endian.
+ * The format of a record in a region file. Records are big endian and aligned to 16 bytes.
  *
  * <pre>
  * 0        4        8        12          20
  * +--------+--------+--------+-----------+---------------+-------------+
  * | "PDRG" | crc32c | length | region id | value: length | zeros to 16 |
  * +--------+--------+--------+-----------+---------------+-------------+
- * length -1: the region is deleted
- *        -2: no region; everything before it in this file had been forced to disk
+ * length -1: tombstone of a deleted region
+ *        -2: sync marker; all earlier records in this file had been synced
  * crc32c of bytes 8 to the end of the value, xor the upper half of
  *        (file number * 2^32 + offset) * 0x9E3779B97F4A7C15
  * </pre>
  *
- * So a record counts only where it was written.
+ * <p>The checksum includes the location, so a record is valid only where it was written.
  */
 final class RegionRecord {
     static final int HEADER = 20;
@@ -32,12 +32,12 @@ final class RegionRecord {
 
     private RegionRecord() {}
 
-    /** Bytes that a record takes; {@code length} as in the record. */
+    /** Returns the padded size of a record whose length field is {@code length}. */
     static int size(int length) {
         return (HEADER + Math.max(length, 0) + UNIT - 1) & -UNIT;
     }
 
-    /** Appends a record to {@code out}, whose first byte will stand at {@code base} of the file. */
+    /** Appends a record to {@code out}. The buffer will be written at file offset {@code base}. */
     static void put(ByteBuffer out, int file, int base, long id, int length, Bytes value) {
         int at = out.position();
         out.putInt(MAGIC).putInt(0).putInt(length).putLong(id);
@@ -59,12 +59,12 @@ final class RegionRecord {
         return in.getLong(at + 12);
     }
 
-    /** The value of a record that is not deleted. */
+    /** Returns the value of the record at {@code at}, which must not be a tombstone. */
     static Bytes value(ByteBuffer in, int at) {
         return Bytes.copyOf(in.array(), at + HEADER, at + HEADER + length(in, at));
     }
 
-    /** Whether what stands at {@code at}, its offset in the file, is a record written there. */
+    /** Returns whether file offset {@code at} holds a valid record that was written there. */
     static boolean isValid(ByteBuffer in, int at, int file) {
         if (in.limit() - at < HEADER || in.getInt(at) != MAGIC) {
             return false;

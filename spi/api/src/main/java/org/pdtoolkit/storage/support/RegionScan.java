@@ -10,12 +10,13 @@ import java.util.Arrays;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * One region file, read as a whole, and the records in it that are readable.
+ * Reads a whole region file into memory and finds its valid records.
  *
- * <p>A bad place is the end of the newest file if a crash can have left it: nothing behind it says
- * that it had been forced. Everywhere else it is damage, and the records behind it count.
+ * <p>In the newest file, an invalid record with no sync marker after it is a torn tail left by a
+ * crash, and the file ends there. Any other invalid record is corruption; the scan skips it and
+ * keeps the records after it.
  *
- * <p>Thread: one. Used for one file after another, it keeps its memory.
+ * <p>Not thread-safe. An instance reuses its buffers from one file to the next.
  */
 final class RegionScan {
     private static final int SLICE = 1 << 20;
@@ -31,7 +32,7 @@ final class RegionScan {
     private int firstBad;
 
     /**
-     * @param newest whether a crash can have torn the end of this file
+     * @param newest whether this is the newest file, which a crash may have left with a torn tail
      */
     void read(Path path, int number, boolean newest) throws IOException {
         file = number;
@@ -103,7 +104,7 @@ final class RegionScan {
         starts[count++] = at;
     }
 
-    /** The first record behind {@code bad} that says it had been forced, or the file's end. */
+    /** Returns the offset of the first sync marker after {@code bad}, or the end of the file. */
     private int nextForced(int bad) {
         int limit = content.limit();
         for (int at = bad + RegionRecord.UNIT; at < limit; at += RegionRecord.UNIT) {
@@ -116,12 +117,12 @@ final class RegionScan {
         return limit;
     }
 
-    /** Number of readable records, deletions included. */
+    /** Returns the number of valid records, including tombstones. */
     int count() {
         return count;
     }
 
-    /** Offset of a record. */
+    /** Returns the file offset of a record. */
     int start(int record) {
         return starts[record];
     }
@@ -138,27 +139,27 @@ final class RegionScan {
         return deletes(record) ? null : RegionRecord.value(content, starts[record]);
     }
 
-    /** Bytes of a record. */
+    /** Returns the size of a record in bytes. */
     int size(int record) {
         return RegionRecord.size(RegionRecord.length(content, starts[record]));
     }
 
-    /** Where the next record may be written. */
+    /** Returns the offset at which the next record can be written. */
     int end() {
         return end;
     }
 
-    /** Whether a crash left something behind {@link #end}, to be cut. */
+    /** Returns whether a torn write follows {@link #end} and must be truncated. */
     boolean torn() {
         return torn;
     }
 
-    /** Number of places that are damaged. */
+    /** Returns the number of corrupt ranges. */
     int badPlaces() {
         return badPlaces;
     }
 
-    /** Offset of the first of them. */
+    /** Returns the offset of the first corrupt range. */
     int firstBad() {
         return firstBad;
     }

@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Which backend wrote a data directory, and in which version of its disk format: the file {@code
- * FORMAT}, one line of text.
+ * The backend and disk format version of a data directory, stored as one line in the file {@code
+ * FORMAT}.
  *
  * <pre>
  * pd-storage file 2 99654b32
@@ -22,11 +22,11 @@ import org.pdtoolkit.storage.StorageException;
  *            +--------- backend
  * </pre>
  *
- * It is replaced as a whole (temporary file, force, rename, force of the directory), so a crash
- * never tears it.
+ * <p>The file is replaced atomically (write a temporary file, fsync, rename, fsync the directory),
+ * so a crash never tears it.
  *
  * @param backend name of the provider
- * @param version from 1
+ * @param version the format version, starting at 1
  */
 public record StorageFormat(String backend, int version) {
     static final String FILE = "FORMAT";
@@ -35,18 +35,23 @@ public record StorageFormat(String backend, int version) {
     private static final Pattern LINE =
             Pattern.compile("(pd-storage ([a-z][a-z0-9-]*) ([1-9][0-9]{0,8}) )([0-9a-f]{8})\n");
 
-    /** Errors: {@link IllegalArgumentException} for a name or a version that no line can hold. */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if the name or the version cannot be stored in the file
+     */
     public StorageFormat {
         if (!backend.matches("[a-z][a-z0-9-]*") || version < 1 || version > 999_999_999) {
-            throw new IllegalArgumentException("format " + backend + " " + version);
+            throw new IllegalArgumentException(
+                    "invalid storage backend name or format version: " + backend + " " + version);
         }
     }
 
     /**
-     * The format of a directory, empty if it has no {@code FORMAT} file. Neither locks nor changes
-     * anything.
+     * Reads the format of a directory without locking or changing it. Returns empty if there is no
+     * {@code FORMAT} file.
      *
-     * <p>Errors: {@link StorageException.Corrupt} when the file is not such a line.
+     * @throws StorageException.Corrupt if the file is malformed or its checksum is wrong
      */
     public static Optional<StorageFormat> of(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
@@ -69,7 +74,7 @@ public record StorageFormat(String backend, int version) {
         return Optional.of(new StorageFormat(matcher.group(2), Integer.parseInt(matcher.group(3))));
     }
 
-    /** Makes this the format of the directory, durably. */
+    /** Durably writes this format to the directory's {@code FORMAT} file. */
     public void write(Path directory) throws IOException {
         String text = "pd-storage " + backend + " " + version + " ";
         byte[] line = (text + crc(text) + "\n").getBytes(StandardCharsets.ISO_8859_1);
@@ -88,7 +93,10 @@ public record StorageFormat(String backend, int version) {
 
     private static StorageException corrupt(Path file, String found) {
         return Fuse.corrupt(
-                file, 0, found, "one line \"pd-storage BACKEND VERSION CHECKSUM\" that fits it");
+                file,
+                0,
+                found,
+                "one line \"pd-storage BACKEND VERSION CHECKSUM\" with a matching checksum");
     }
 
     @Override

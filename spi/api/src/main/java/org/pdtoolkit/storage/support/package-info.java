@@ -1,10 +1,12 @@
 /**
- * What backends have in common, most of them files, so that each promise is kept in one place.
+ * Shared helpers for storage backends, so that each guarantee is implemented only once.
  *
- * <p>Nothing here is needed to implement the contracts; a backend without files has a use for
- * {@link org.pdtoolkit.storage.support.Contract} alone. Start with {@link
- * org.pdtoolkit.storage.support.DataDirectory}; {@link org.pdtoolkit.storage.support.RegionFiles}
- * is a whole region store. May import the JDK and the contracts only. Everything goes through
- * {@code java.nio.file}, so that it runs on the kit's simulated disk too.
+ * <p>Using them is optional. Most are for file-based backends; other backends can use only {@link
+ * org.pdtoolkit.storage.support.Contract}. Start with {@link
+ * org.pdtoolkit.storage.support.DataDirectory}. {@link org.pdtoolkit.storage.support.RegionFiles}
+ * is a complete region store.
+ *
+ * <p>This package may import only the JDK and the SPI. All I/O uses {@code java.nio.file}, so that
+ * it also runs on the compatibility kit's simulated disk.
  */
 package org.pdtoolkit.storage.support;

@@ -8,9 +8,12 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
-/** Recovers what crashes leave behind, and each state once: many leave the same. */
+/**
+ * Runs a recovery check on crashed disks. Many crashes leave the same contents, so duplicates are
+ * skipped.
+ */
 final class CrashChecks {
-    /** What a disk holds; its hash by CRC, which takes a fraction of the usual one's time. */
+    /** The contents of a disk. Hashed with CRC32C, which is much faster than the default hash. */
     private record State(Map<String, Bytes> files) {
         @Override
         public int hashCode() {
@@ -33,7 +36,7 @@ final class CrashChecks {
     private final BiConsumer<SimulatedDisk, String> check;
 
     /**
-     * @param check also gets how the disk came about
+     * @param check receives the disk and a description of the crash that produced it
      */
     CrashChecks(BiConsumer<SimulatedDisk, String> check) {
         this.check = check;

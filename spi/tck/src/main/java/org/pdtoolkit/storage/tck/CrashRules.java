@@ -15,10 +15,14 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
 /**
- * Rules that need the power to go, at every step of a disk; they bind backends that are DURABLE.
+ * Tests that simulate a power loss at every disk step. They apply to backends with the {@code
+ * DURABLE} capability.
  */
 interface CrashRules extends KitSubject {
-    /** Seeds of "some survive" tried at every cut, each crashing once more while it recovers. */
+    /**
+     * Number of random {@code Survivors.SOME} outcomes tested per power loss. Each is also tested
+     * with a second power loss during recovery.
+     */
     int SEEDS_PER_CUT = 4;
 
     @Test
@@ -71,27 +75,32 @@ interface CrashRules extends KitSubject {
             disk.losePowerAt(cut);
             int done = trial.run(history, disk);
             if (done != doneBefore) {
-                // What may be left depends on the completed steps alone, not on the cut.
+                // The allowed states depend only on the completed history steps, not on the disk
+                // step that lost power.
                 crashes = new CrashChecks((left, how) -> trial.check(history, done, left, how));
                 doneBefore = done;
             }
-            String where = "cut at disk step " + cut + " in " + Trial.nameOf(history, done) + ", ";
+            String where =
+                    "power loss at disk step " + cut + " in " + Trial.nameOf(history, done) + ", ";
             crashes.check(disk.afterKill(), where + "killed");
-            crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), where + "none left");
+            crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), where + "unsynced writes lost");
             for (int i = 0; i < SEEDS_PER_CUT; i++) {
                 long seed = cut * 1000L + i;
-                String which = where + "survivors of seed " + seed;
+                String which = where + "random unsynced writes kept, seed " + seed;
                 crashes.check(disk.afterPowerLoss(Survivors.SOME, seed), which);
                 SimulatedDisk again = disk.afterPowerLoss(Survivors.SOME, seed);
                 crashWhileRecovering(trial, again, seed);
                 crashes.check(
                         again.afterPowerLoss(Survivors.SOME, seed + 7),
-                        which + ", cut again in recovery");
+                        which + ", second power loss during recovery");
             }
         }
     }
 
-    /** Loses power in one of the first steps of opening, or just after it if it takes fewer. */
+    /**
+     * Opens the storage and loses power in one of the first disk steps, or right after opening if
+     * opening takes fewer steps.
+     */
     private static void crashWhileRecovering(Trial trial, SimulatedDisk disk, long seed) {
         disk.losePowerAt(1 + new Random(seed).nextInt(8));
         trial.run(History.none(), disk);

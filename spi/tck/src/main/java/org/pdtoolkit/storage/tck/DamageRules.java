@@ -13,7 +13,10 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Rule STO-01: flipped bits and files cut short; binds backends that are DURABLE. */
+/**
+ * Tests rule STO-01 with flipped bits and truncated files. Applies to backends with the {@code
+ * DURABLE} capability.
+ */
 interface DamageRules extends KitSubject {
     @Test
     default void STO_01_SNP_03_aFlippedBitInAnyByteIsFoundOrHarmless() {
@@ -26,7 +29,10 @@ interface DamageRules extends KitSubject {
         flipBits(History.random(11, 40), Integer.MAX_VALUE);
     }
 
-    /** Every byte when that takes no more than {@code opensMax}, else evenly many. */
+    /**
+     * Returns the distance between tested offsets that keeps the number of opens within {@code
+     * opensMax}.
+     */
     private static int stride(SimulatedDisk disk, int opensMax) {
         long bytes = disk.files().values().stream().mapToLong(Integer::longValue).sum();
         return (int) ((bytes + opensMax - 1) / opensMax);
@@ -46,7 +52,7 @@ interface DamageRules extends KitSubject {
                 disk.flip(file.getKey(), at, random.nextInt(8));
                 flips++;
                 try (Storage storage = trial.open(disk)) {
-                    assertEquals(expected, Picture.of(storage), file.getKey() + " at " + at);
+                    assertEquals(expected, Picture.of(storage), file.getKey() + " at offset " + at);
                 } catch (StorageException.Corrupt | StorageException.Incompatible e) {
                     assertTrue(e.getMessage().contains(file.getKey().toString()), e.getMessage());
                     found++;
@@ -54,7 +60,12 @@ interface DamageRules extends KitSubject {
             }
         }
         KitCounts.FLIPS.addAndGet(flips);
-        assertTrue(found > flips / 4, found + " of " + flips + " flips were found");
+        assertTrue(
+                found > flips / 4,
+                found
+                        + " of "
+                        + flips
+                        + " flipped bits were detected; expected more than a quarter");
     }
 
     @Test
@@ -78,7 +89,8 @@ interface DamageRules extends KitSubject {
                 KitCounts.TRUNCATIONS.incrementAndGet();
                 SimulatedDisk disk = whole.afterPowerLoss(Survivors.ALL, 0);
                 disk.cut(file.getKey(), size);
-                assertPrefixOrRefusal(trial, history, disk, file.getKey() + " cut to " + size);
+                assertPrefixOrRefusal(
+                        trial, history, disk, file.getKey() + " truncated to " + size);
             }
         }
     }
@@ -99,6 +111,8 @@ interface DamageRules extends KitSubject {
             state |= history.after(i).state().equals(seen.state());
             snapshots |= history.after(i).snapshots().equals(seen.snapshots());
         }
-        assertTrue(log && state && snapshots, where + " shows what never was: " + seen);
+        assertTrue(
+                log && state && snapshots,
+                where + ": recovered a state that never existed: " + seen);
     }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Bytes of the files below a directory; 0 when there is none. */
+/** Computes the total size of the files under a directory, or 0 if the directory does not exist. */
 final class DirectorySize {
     private DirectorySize() {}
 

@@ -14,7 +14,10 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Rules STO-02 to STO-05: a disk that refuses or fails; they bind backends that are DURABLE. */
+/**
+ * Tests rules STO-02 to STO-05 on a disk that is failing, full or read-only. Applies to backends
+ * with the {@code DURABLE} capability.
+ */
 interface FaultRules extends KitSubject {
     @Test
     default void STO_02_afterAFailureNothingMoreIsAccepted() {
@@ -26,14 +29,25 @@ interface FaultRules extends KitSubject {
             SimulatedDisk disk = new SimulatedDisk();
             disk.failAt(at);
             int done = runToFailure(trial, history, disk);
-            String where = "failed disk step " + at + " in " + Trial.nameOf(history, done);
+            String where = "I/O error at disk step " + at + " in " + Trial.nameOf(history, done);
             trial.check(history, done, disk.afterKill(), where);
-            trial.check(history, done, disk.afterPowerLoss(Survivors.NONE, 0), where + ", cut");
-            trial.check(history, done, disk.afterPowerLoss(Survivors.SOME, at), where + ", some");
+            trial.check(
+                    history,
+                    done,
+                    disk.afterPowerLoss(Survivors.NONE, 0),
+                    where + ", then power loss with unsynced writes lost");
+            trial.check(
+                    history,
+                    done,
+                    disk.afterPowerLoss(Survivors.SOME, at),
+                    where + ", then power loss with random unsynced writes kept");
         }
     }
 
-    /** Runs until the first failure; returns the number of completed steps, or -1. */
+    /**
+     * Runs the history until the first failure. Returns the number of completed steps, or -1 if
+     * opening failed.
+     */
     private static int runToFailure(Trial trial, History history, SimulatedDisk disk) {
         Storage storage;
         try {
@@ -74,7 +88,10 @@ interface FaultRules extends KitSubject {
         }
     }
 
-    /** A leader asks its disk this way before it serves on. */
+    /**
+     * A leader uses an empty append to check that its disk still works before it continues to
+     * serve.
+     */
     @Test
     default void LOG_03_anAppendThatChangesNothingAsksTheDiskAllTheSame() {
         Trial trial = new Trial(this);
@@ -99,15 +116,23 @@ interface FaultRules extends KitSubject {
             KitCounts.FAULTS.incrementAndGet();
             SimulatedDisk disk = new SimulatedDisk();
             disk.fullFrom(at);
-            refused += runPastFull(trial, history, disk, "full at disk step " + at);
+            refused += runPastFull(trial, history, disk, "disk full at step " + at);
             assertEquals(
                     history.after(history.length()),
-                    trial.recover(disk.afterPowerLoss(Survivors.NONE, 0), "full at " + at));
+                    trial.recover(
+                            disk.afterPowerLoss(Survivors.NONE, 0), "disk full at step " + at));
         }
-        assertTrue(refused > whole.steps() / 2, refused + " refusals");
+        assertTrue(
+                refused > whole.steps() / 2,
+                refused
+                        + " calls failed on a full disk; expected more than half of the disk"
+                        + " steps");
     }
 
-    /** Runs the history, making room after the first refusal; returns the number of refusals. */
+    /**
+     * Runs the history, freeing space and retrying when the disk is full. Returns the number of
+     * calls that failed.
+     */
     private static int runPastFull(Trial trial, History history, SimulatedDisk disk, String where) {
         Storage storage = null;
         int refusals = 0;
@@ -148,7 +173,7 @@ interface FaultRules extends KitSubject {
         int found = 0;
         for (int read = 1; read <= counted.reads(); read++) {
             KitCounts.FAULTS.incrementAndGet();
-            String where = "failed read " + read;
+            String where = "I/O error at read " + read;
             SimulatedDisk disk = whole.afterKill();
             disk.failReadAt(read);
             try (Storage storage = trial.open(disk)) {
@@ -156,9 +181,9 @@ interface FaultRules extends KitSubject {
             } catch (StorageException.Failed | StorageException.Corrupt e) {
                 found++;
             }
-            assertEquals(expected, trial.recover(disk, where + ", opened again"));
+            assertEquals(expected, trial.recover(disk, where + ", after reopening"));
         }
-        assertTrue(found > 0, "none of " + counted.reads() + " failed reads was told");
+        assertTrue(found > 0, "none of " + counted.reads() + " failed reads was reported");
     }
 
     @Test
@@ -188,7 +213,10 @@ interface FaultRules extends KitSubject {
         }
     }
 
-    /** Runs until the disk, read-only from step {@code at}, makes a step fail. */
+    /**
+     * Makes the disk read-only at history step {@code at} and runs until a step fails. Returns the
+     * number of completed steps.
+     */
     private static int runToReadOnly(Trial trial, History history, int at, SimulatedDisk disk) {
         Storage storage = trial.open(disk);
         int done = 0;

@@ -17,12 +17,12 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * A list of calls on a storage, and what the reference backend answers after each of them.
+ * A sequence of storage calls, with the state of the reference backend after each call.
  *
- * <p>Deterministic: the same seed and length give the same calls.
+ * <p>The same seed and length always produce the same calls.
  */
 public final class History {
-    /** One call of the history; reopening is a step too. */
+    /** One storage call, or a reopen of the storage. */
     record Step(String name, boolean makesStateDurable, Call call) {}
 
     interface Call {
@@ -63,13 +63,14 @@ public final class History {
         return step.call() == REOPEN;
     }
 
-    /** What is answered after the first {@code count} steps. */
+    /** Returns the expected state after the first {@code count} steps. */
     Picture after(int count) {
         return pictures.get(count);
     }
 
     /**
-     * The fewest steps whose effect on the ordered store is durable once {@code count} are done.
+     * Returns how many steps must be durable in the ordered store once {@code count} steps have
+     * completed.
      */
     int durableStateAfter(int count) {
         for (int done = count; done > 0; done--) {
@@ -80,12 +81,12 @@ public final class History {
         return 0;
     }
 
-    /** Nothing but opening and closing. */
+    /** Returns an empty history, which only opens and closes the storage. */
     static History none() {
         return new History(List.of());
     }
 
-    /** One of each kind of call, with little data. */
+    /** Returns a short history with a variety of calls and little data. */
     static History brief() {
         Builder builder = new Builder(new Random(1));
         builder.addInitialize();
@@ -101,7 +102,10 @@ public final class History {
         return new History(builder.steps);
     }
 
-    /** A history that visits every kind of call, after its first step in random order. */
+    /**
+     * Returns a history that initializes the log, makes random calls of all kinds, and ends with a
+     * reopen.
+     */
     public static History random(long seed, int length) {
         Builder builder = new Builder(new Random(seed));
         builder.addInitialize();
@@ -112,7 +116,7 @@ public final class History {
         return new History(builder.steps);
     }
 
-    /** Tracks just enough to make valid calls. */
+    /** Builds a history, tracking just enough state to generate valid calls. */
     private static final class Builder {
         private final List<Step> steps = new ArrayList<>();
         private final Random random;

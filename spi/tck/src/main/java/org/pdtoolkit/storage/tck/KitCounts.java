@@ -7,23 +7,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What one run of the kit did, for its summary line. Thread: safe; one test class at a time. */
+/**
+ * Counters for the summary line of a kit run. Thread-safe, but static, so only one test class may
+ * run at a time.
+ */
 final class KitCounts {
     private static final Pattern RULE = Pattern.compile("(?:PRV|STO|LOG|ORD|SNP|RGN)_\\d\\d");
 
-    /** Tests that ran to their end, parameters counted one by one. */
+    /** Number of finished tests, counting each parameterized invocation. */
     static final AtomicLong TESTS = new AtomicLong();
 
-    /** Steps of a disk at which the power went, a step failed or the room ended. */
+    /** Number of injected faults: power losses, I/O errors and full disks. */
     static final AtomicLong FAULTS = new AtomicLong();
 
-    /** Storages opened on simulated disks. */
+    /** Number of storages opened on simulated disks. */
     static final AtomicLong OPENS = new AtomicLong();
 
-    /** Bits flipped. */
+    /** Number of flipped bits. */
     static final AtomicLong FLIPS = new AtomicLong();
 
-    /** Files cut short. */
+    /** Number of truncated files. */
     static final AtomicLong TRUNCATIONS = new AtomicLong();
 
     private static final AtomicLong[] ALL = {TESTS, FAULTS, OPENS, FLIPS, TRUNCATIONS};
@@ -36,7 +39,7 @@ final class KitCounts {
         }
     }
 
-    /** Rules named by the kit's methods, as {@code STO-01}. */
+    /** Returns the IDs of all rules that the kit tests, such as {@code STO-01}. */
     static Set<String> rules() {
         Set<String> rules = new TreeSet<>();
         for (Method method : StorageKit.class.getMethods()) {
@@ -45,7 +48,7 @@ final class KitCounts {
         return rules;
     }
 
-    /** The rules that a test is named by. */
+    /** Returns the rule IDs in the name of a test method. */
     static Set<String> rulesOf(Method method) {
         Set<String> rules = new TreeSet<>();
         Matcher matcher = RULE.matcher(method.getName());

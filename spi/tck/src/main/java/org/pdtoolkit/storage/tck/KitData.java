@@ -11,18 +11,23 @@ import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 
-/** Values for the tests of the kit. */
+/** Test data for the compatibility kit. */
 final class KitData {
     static final Bytes METADATA = Bytes.utf8("cluster 42 member 1");
 
     private KitData() {}
 
-    /** Entries {@code [from, until)} of {@code term}, whose data names both. */
+    /**
+     * Returns the entries {@code [from, until)} of {@code term}. The data of each includes its
+     * index and term.
+     */
     static List<LogRecord> entries(long from, long until, long term) {
         return LongStream.range(from, until).mapToObj(i -> entry(i, term, 40)).toList();
     }
 
-    /** Data of about {@code bytes} bytes that differs by index and term. */
+    /**
+     * Returns an entry with about {@code bytes} bytes of data that depends on the index and term.
+     */
     static LogRecord entry(long index, long term, int bytes) {
         byte[] data = new byte[bytes];
         new Random(index * 31 + term).nextBytes(data);

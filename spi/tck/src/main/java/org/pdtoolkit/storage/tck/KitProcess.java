@@ -10,17 +10,20 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** A process that opens a storage, writes a little, says so, and holds it until it is killed. */
+/**
+ * A child process that opens a storage, makes a few writes, prints {@link #OPEN}, and keeps the
+ * storage open until it is killed.
+ */
 final class KitProcess {
     static final String OPEN = "open";
     static final String LOCKED = "locked";
 
-    /** Index of the last entry and of the last commit, both durable. */
+    /** The index of the last entry and of the last commit that the process makes durable. */
     static final int WRITES = 20;
 
     private KitProcess() {}
 
-    /** Arguments: class of the provider, directory, options as {@code name=value}. */
+    /** Takes the provider's class name, the directory, and options as {@code name=value}. */
     public static void main(String[] args) throws IOException, ReflectiveOperationException {
         Constructor<?> constructor = Class.forName(args[0]).getDeclaredConstructor();
         constructor.setAccessible(true);

@@ -5,34 +5,35 @@ import java.util.Map;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** What the kit needs to know about a backend. */
+/** Describes the backend under test to the compatibility kit. */
 public interface KitSubject {
     /**
-     * The provider under test; the same object during one test. One that is {@link
-     * org.pdtoolkit.storage.Capability#DURABLE} is also opened on paths of a {@link
-     * org.pdtoolkit.storage.tck.disk.SimulatedDisk}, so every file operation must go through {@code
-     * java.nio} and the path's own file system.
+     * Returns the provider under test, which must be the same instance throughout a test. A {@link
+     * org.pdtoolkit.storage.Capability#DURABLE} provider is also opened on a {@link
+     * org.pdtoolkit.storage.tck.disk.SimulatedDisk}, so it must do all file operations through
+     * {@code java.nio} and the file system of the given path.
      */
     StorageProvider provider();
 
-    /** A directory that does not exist yet, fresh for each test. */
+    /** Returns a data directory that does not exist yet and differs for each test. */
     Path directory();
 
     /**
-     * Options that make files roll and be rewritten after a few kilobytes, so that short histories
-     * visit every path.
+     * Returns options that make the backend roll and rewrite files after a few kilobytes, so that
+     * short histories cover every code path.
      */
     Map<String, String> smallOptions();
 
     /**
-     * How often a rule about damage may open the storage outside of the long shape. Enough for one
-     * flip in every byte of small files; less for a backend that takes long to open.
+     * Returns how many times a corruption test may open the storage, except in tests tagged {@code
+     * long}. The default allows one bit flip in every byte of small files. Lower it for a backend
+     * that opens slowly.
      */
     default int opensOfADamageRule() {
         return 20_000;
     }
 
-    /** Opens with small options. */
+    /** Opens the storage in {@link #directory} with {@link #smallOptions}. */
     default Storage open() {
         return provider().open(directory(), smallOptions());
     }

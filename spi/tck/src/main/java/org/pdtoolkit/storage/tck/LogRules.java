@@ -18,7 +18,7 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.Storage;
 
-/** Rules LOG of {@link LogStore} that need no crash. */
+/** Tests the LOG rules of {@link LogStore} that need no simulated crash. */
 interface LogRules extends KitSubject {
     @Test
     default void LOG_01_metadataSurvivesAndIsWrittenOnce() {
@@ -250,7 +250,11 @@ interface LogRules extends KitSubject {
                 }
             }
         }
-        assertTrue(most < 100_000, "log of 10 live entries took " + most + " bytes");
+        assertTrue(
+                most < 100_000,
+                "compaction did not release space: a log with 10 live entries used "
+                        + most
+                        + " bytes");
         try (Storage storage = open()) {
             assertEquals(3992, storage.log().firstIndex());
             assertLog(storage.log(), entries(3992, 4001, 1), hard(1, 1, 3991));

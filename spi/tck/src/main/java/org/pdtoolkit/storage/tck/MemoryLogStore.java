@@ -9,7 +9,7 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.support.Contract;
 
-/** The log as a list. Thread: one owner. */
+/** An in-memory log backed by a list. Not thread-safe. */
 final class MemoryLogStore implements LogStore {
     private final Runnable check;
     private final List<LogRecord> entries = new ArrayList<>();
@@ -32,7 +32,7 @@ final class MemoryLogStore implements LogStore {
     public void initialize(Bytes newMetadata) {
         check.run();
         if (metadata != null) {
-            throw new IllegalStateException("log is already initialised");
+            throw new IllegalStateException("log is already initialized");
         }
         metadata = newMetadata;
     }
@@ -114,7 +114,7 @@ final class MemoryLogStore implements LogStore {
     private void requireInitialised() {
         check.run();
         if (metadata == null) {
-            throw new IllegalStateException("log is not initialised");
+            throw new IllegalStateException("log is not initialized; call initialize first");
         }
     }
 }

@@ -13,8 +13,8 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.support.Contract;
 
 /**
- * The ordered store as sorted maps. A commit copies them when a view was taken since the one
- * before, so it costs time in the number of keys. Thread: as the contract says.
+ * An in-memory ordered store backed by sorted maps. The first commit after a view is opened copies
+ * the maps, which takes time linear in the number of keys. Thread-safe.
  */
 final class MemoryOrderedStore implements OrderedStore {
     private final Runnable check;
@@ -70,7 +70,7 @@ final class MemoryOrderedStore implements OrderedStore {
 
         @Override
         public void close() {
-            // nothing is held but memory
+            // A view holds only heap memory, so there is nothing to release.
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.RegionStore;
 
-/** The region metadata of {@link MemoryStorage}: the contract in its plainest form. */
+/** The in-memory region store of {@link MemoryStorage}. */
 final class MemoryRegionStore implements RegionStore {
     private final Runnable check;
     private final TreeMap<Long, Bytes> regions = new TreeMap<>(Long::compareUnsigned);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pdtoolkit.storage.SnapshotStore;
 
-/** Snapshots as byte arrays by index. Thread: any. */
+/** An in-memory snapshot store that keeps byte arrays by index. Thread-safe. */
 final class MemorySnapshotStore implements SnapshotStore {
     private final Runnable check;
     private final TreeMap<Long, Map.Entry<SnapshotId, byte[]>> published = new TreeMap<>();
@@ -42,7 +42,7 @@ final class MemorySnapshotStore implements SnapshotStore {
         check.run();
         Map.Entry<SnapshotId, byte[]> entry = published.get(id.index());
         if (entry == null || entry.getKey().term() != id.term()) {
-            throw new IllegalArgumentException("no snapshot " + id);
+            throw new IllegalArgumentException("snapshot does not exist: " + id);
         }
         return new ByteArrayInputStream(entry.getValue());
     }
@@ -79,7 +79,7 @@ final class MemorySnapshotStore implements SnapshotStore {
             synchronized (MemorySnapshotStore.this) {
                 check.run();
                 if (writing != this) {
-                    throw new IllegalStateException("snapshot is published or discarded");
+                    throw new IllegalStateException("snapshot is already published or discarded");
                 }
                 SnapshotId id = new SnapshotId(index, term, content.size());
                 published.put(index, Map.entry(id, content.toByteArray()));

@@ -8,9 +8,9 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * A storage in memory; closing it keeps its content for the next open.
+ * An in-memory storage whose contents survive closing and reopening.
  *
- * <p>Thread: as the contracts say.
+ * <p>The threading rules of {@link Storage} apply.
  */
 public final class MemoryStorage implements Storage {
     private final AtomicBoolean open = new AtomicBoolean();
@@ -21,7 +21,7 @@ public final class MemoryStorage implements Storage {
 
     MemoryStorage() {}
 
-    /** Whether it was closed until now. */
+    /** Marks the storage as open. Returns {@code false} if it was already open. */
     boolean open() {
         return open.compareAndSet(false, true);
     }

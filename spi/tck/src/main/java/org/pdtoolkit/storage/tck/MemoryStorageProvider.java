@@ -12,11 +12,11 @@ import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
 /**
- * The reference backend: the contracts in the plainest form, nothing on disk. Content lives as long
- * as the provider object, under the directory's name, so a node of a test can be restarted. Not
- * registered as a service.
+ * The reference backend, a minimal in-memory implementation of the SPI. The provider instance keeps
+ * the contents by directory name, so a test can restart a node. Not registered with {@code
+ * ServiceLoader}.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class MemoryStorageProvider implements StorageProvider {
     private final Map<Path, MemoryStorage> storages = new HashMap<>();

@@ -24,7 +24,7 @@ import org.pdtoolkit.storage.OrderedStore.View;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Rules ORD of {@link OrderedStore} that need no crash. */
+/** Tests the ORD rules of {@link OrderedStore} that need no simulated crash. */
 interface OrderedRules extends KitSubject {
     @Test
     default void ORD_01_viewDoesNotChange() {
@@ -119,7 +119,7 @@ interface OrderedRules extends KitSubject {
         }
     }
 
-    /** Between two keys, or a key itself. */
+    /** Returns a random scan bound, either an existing key or a value between two keys. */
     private static Bytes bound(Random random, TreeMap<Bytes, Bytes> expected) {
         Bytes between = Bytes.ofLong(random.nextInt(2000) * 7919L);
         Bytes key = random.nextBoolean() ? expected.ceilingKey(between) : null;
@@ -250,7 +250,9 @@ interface OrderedRules extends KitSubject {
             }
             storage.ordered().sync();
             long bytes = DirectorySize.of(directory());
-            assertTrue(bytes < 200_000, "30 live pairs took " + bytes + " bytes");
+            assertTrue(
+                    bytes < 200_000,
+                    "overwrites did not release space: 30 live pairs used " + bytes + " bytes");
             assertTrue(storage.ordered().usage().totalBytes() <= bytes);
         }
         try (Storage storage = open();
@@ -269,7 +271,7 @@ interface OrderedRules extends KitSubject {
             try (View before = store.view()) {
                 boolean more = true;
                 for (int calls = 1; more; calls++) {
-                    assertTrue(calls < 10_000, "no end");
+                    assertTrue(calls < 10_000, "reclaim still returns true after 10,000 calls");
                     more = store.reclaim(100);
                     if (calls == 2) {
                         store.commit(puts(Space.REGIONS, 0, 3), applied(201, 1));

@@ -16,7 +16,7 @@ import org.pdtoolkit.storage.SnapshotStore.SnapshotId;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Everything a storage answers, to be compared. */
+/** A copy of the log, applied state and latest snapshot of a storage, for comparison in tests. */
 public record Picture(Log log, State state, Snapshots snapshots) {
     record Log(
             Optional<Bytes> metadata,
@@ -29,7 +29,11 @@ public record Picture(Log log, State state, Snapshots snapshots) {
             List<LogRecord> entries = log.read(first, log.lastIndex() + 1, Long.MAX_VALUE);
             for (LogRecord entry : entries) {
                 if (log.term(entry.index()) != entry.term()) {
-                    throw new AssertionError("term of " + entry + ": " + log.term(entry.index()));
+                    throw new AssertionError(
+                            "term() disagrees with entry "
+                                    + entry
+                                    + ": "
+                                    + log.term(entry.index()));
                 }
             }
             return new Log(log.metadata(), log.hardState(), first, log.term(first - 1), entries);

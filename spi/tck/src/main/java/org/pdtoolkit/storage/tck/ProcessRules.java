@@ -15,15 +15,18 @@ import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
-/** Rule PRV-03 between processes, on the real file system; binds backends that are DURABLE. */
+/**
+ * Tests rule PRV-03 across processes on the real file system. Applies to backends with the {@code
+ * DURABLE} capability.
+ */
 interface ProcessRules extends KitSubject {
     private void assumeDurable() {
         assumeTrue(
                 provider().capabilities().contains(Capability.DURABLE),
-                "the backend leaves out " + Capability.DURABLE);
+                "the backend lacks the capability " + Capability.DURABLE);
     }
 
-    /** A JVM with the same class path that runs {@link KitProcess} on the directory. */
+    /** Starts {@link KitProcess} on the directory, in a JVM with the same class path. */
     private Process start() throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -36,7 +39,10 @@ interface ProcessRules extends KitSubject {
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /** What it says about opening the directory, or all that it says if it ends without. */
+    /**
+     * Returns the child's {@code OPEN} or {@code LOCKED} line, or its whole output if it exits
+     * without printing either.
+     */
     private static String answer(Process process) throws IOException {
         StringBuilder text = new StringBuilder();
         BufferedReader reader = process.inputReader();

@@ -12,7 +12,7 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** Rules PRV of {@link StorageProvider}. */
+/** Tests the PRV rules of {@link StorageProvider}. */
 interface ProviderRules extends KitSubject {
     @Test
     default void PRV_01_nameIsLowerCaseAscii() {
@@ -28,7 +28,10 @@ interface ProviderRules extends KitSubject {
     default void PRV_03_secondOpenIsRefusedUntilTheFirstIsClosed() {
         Storage first = open();
         assertThrows(StorageException.Locked.class, this::open);
-        assertThrows(StorageException.Locked.class, this::open, "a refusal must not unlock");
+        assertThrows(
+                StorageException.Locked.class,
+                this::open,
+                "a rejected open must not release the lock");
         first.close();
         first.close();
         open().close();

@@ -25,7 +25,10 @@ import org.pdtoolkit.storage.tck.RegionHistory.Progress;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Rules RGN about crashes, damage and failures; they bind backends that are DURABLE. */
+/**
+ * Tests the RGN rules on crashes, corruption and I/O errors. Applies to backends with the {@code
+ * DURABLE} capability.
+ */
 interface RegionCrashRules extends RegionRules {
     Bytes WRITTEN = Bytes.utf8("written");
 
@@ -52,13 +55,13 @@ interface RegionCrashRules extends RegionRules {
             SimulatedDisk disk = new SimulatedDisk();
             disk.losePowerAt(cut);
             Progress progress = history.run(trial, disk);
-            String where = "cut at disk step " + cut;
+            String where = "power loss at disk step " + cut;
             CrashChecks crashes =
                     new CrashChecks(
                             (left, how) ->
                                     history.check(trial, progress, left, where + ", " + how));
             crashes.check(disk.afterKill(), "killed");
-            crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), "none left");
+            crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), "unsynced writes lost");
             for (int i = 0; i < seedsPerCut; i++) {
                 long seed = cut * 1000L + i;
                 SimulatedDisk again = disk.afterPowerLoss(Survivors.SOME, seed);
@@ -66,7 +69,9 @@ interface RegionCrashRules extends RegionRules {
                 loadAndLosePower(trial, again);
                 crashes.check(
                         again.afterPowerLoss(Survivors.SOME, seed + 7),
-                        "survivors of seed " + seed + ", cut again in recovery");
+                        "random unsynced writes kept, seed "
+                                + seed
+                                + ", second power loss during recovery");
             }
         }
     }
@@ -85,7 +90,7 @@ interface RegionCrashRules extends RegionRules {
         }
     }
 
-    /** Files that are there only because of regions. */
+    /** Returns the files that exist only because regions were written. */
     private static Set<Path> regionFiles(Trial trial, SimulatedDisk whole) {
         SimulatedDisk without = new SimulatedDisk();
         trial.open(without).close();
@@ -93,7 +98,7 @@ interface RegionCrashRules extends RegionRules {
         without.files().keySet().forEach(file -> common.add(file.toString()));
         Set<Path> files = new HashSet<>(whole.files().keySet());
         files.removeIf(file -> common.contains(file.toString()));
-        assumeFalse(files.isEmpty(), "the backend keeps regions among other things");
+        assumeFalse(files.isEmpty(), "the backend does not keep regions in separate files");
         return files;
     }
 
@@ -114,13 +119,18 @@ interface RegionCrashRules extends RegionRules {
                 SimulatedDisk disk = whole.afterPowerLoss(Survivors.ALL, 0);
                 disk.flip(file, at, random.nextInt(8));
                 flips++;
-                if (damageIsTold(trial, history, disk, 1, file + " at " + at)) {
+                if (damageIsTold(trial, history, disk, 1, file + " at offset " + at)) {
                     told++;
                 }
             }
         }
         KitCounts.FLIPS.addAndGet(flips);
-        assertTrue(told > flips / 4, told + " of " + flips + " flips were told");
+        assertTrue(
+                told > flips / 4,
+                told
+                        + " of "
+                        + flips
+                        + " flipped bits were reported; expected more than a quarter");
     }
 
     @Test
@@ -137,12 +147,16 @@ interface RegionCrashRules extends RegionRules {
                 KitCounts.TRUNCATIONS.incrementAndGet();
                 SimulatedDisk disk = whole.afterPowerLoss(Survivors.ALL, 0);
                 disk.cut(file, cut);
-                damageIsTold(trial, history, disk, Integer.MAX_VALUE, file + " cut to " + cut);
+                damageIsTold(
+                        trial, history, disk, Integer.MAX_VALUE, file + " truncated to " + cut);
             }
         }
     }
 
-    /** Loads twice: what comes had once been written, and the second time nothing is told. */
+    /**
+     * Checks that a corrupt store loads only values that were once written, and that a later load
+     * reports no corruption. Returns whether the first load reported it.
+     */
     private static boolean damageIsTold(
             Trial trial, RegionHistory history, SimulatedDisk disk, int lossMax, String where) {
         TreeMap<Long, Bytes> found = new TreeMap<>();
@@ -154,10 +168,12 @@ interface RegionCrashRules extends RegionRules {
             differing.removeAll(found.entrySet());
             Set<Long> ids = new HashSet<>(found.keySet());
             ids.removeAll(history.last().keySet());
-            assertTrue(differing.size() + ids.size() <= lossMax, where + " costs " + differing);
+            assertTrue(
+                    differing.size() + ids.size() <= lossMax,
+                    where + " lost too many regions: " + differing);
         }
         try (Storage storage = trial.open(disk.afterPowerLoss(Survivors.NONE, 0))) {
-            assertEquals(found, RegionHistory.load(storage.regions()), where + ", opened again");
+            assertEquals(found, RegionHistory.load(storage.regions()), where + ", after reopening");
             String again = storage.regions().load((id, value) -> {}).damage().orElse("");
             assertEquals("", again, where);
         }
@@ -177,20 +193,25 @@ interface RegionCrashRules extends RegionRules {
             reads = counted.reads();
             RegionHistory.load(storage.regions());
         }
-        assertTrue(counted.reads() > reads, "a load reads");
+        assertTrue(counted.reads() > reads, "load did not read the disk");
         for (int read = reads + 1; read <= counted.reads(); read++) {
             SimulatedDisk disk = whole.afterKill();
             boolean told = false;
             try (Storage storage = trial.open(disk)) {
                 disk.failReadAt(read);
-                assertHeld(history, RegionHistory.load(storage.regions()), "failed read " + read);
+                assertHeld(
+                        history,
+                        RegionHistory.load(storage.regions()),
+                        "I/O error at read " + read);
             } catch (StorageException.Failed e) {
                 told = true;
             }
             try (Storage storage = trial.open(disk.afterPowerLoss(Survivors.NONE, 0))) {
                 TreeMap<Long, Bytes> left = RegionHistory.load(storage.regions());
-                assertHeld(history, left, "opened after failed read " + read);
-                assertTrue(!told || left.equals(history.last()), "told of read " + read);
+                assertHeld(history, left, "reopened after I/O error at read " + read);
+                assertTrue(
+                        !told || left.equals(history.last()),
+                        "regions were lost although load threw for read " + read);
             }
         }
     }
@@ -226,7 +247,9 @@ interface RegionCrashRules extends RegionRules {
                 assertEquals(2, storage.log().lastIndex());
             }
         }
-        assertTrue(failures > 3, failures + " failures");
+        assertTrue(
+                failures > 3,
+                failures + " injected I/O errors were reported; expected more than 3");
     }
 
     private static boolean writesFail(RegionStore store, Write write) {
@@ -257,13 +280,16 @@ interface RegionCrashRules extends RegionRules {
             disk.fullFrom(from);
             refusals += history.runPastFull(trial, disk);
             try (Storage storage = trial.open(disk.afterPowerLoss(Survivors.NONE, 0))) {
-                assertEquals(history.last(), RegionHistory.load(storage.regions()), "full " + from);
+                assertEquals(
+                        history.last(),
+                        RegionHistory.load(storage.regions()),
+                        "disk full at step " + from);
             }
         }
-        assertFalse(refusals == 0, "nothing was refused");
+        assertFalse(refusals == 0, "no write failed on the full disk");
     }
 
-    /** The call that was refused is left, and another takes its place. */
+    /** The caller drops a write that failed on a full disk and makes a different write instead. */
     @Test
     default void RGN_07_whatWasRefusedNeverFollowsALaterWrite() {
         assumeRegions();
@@ -290,16 +316,21 @@ interface RegionCrashRules extends RegionRules {
         }
     }
 
-    /** Demands the first of the refused writes, and the later one in its place. */
+    /**
+     * Asserts that the store holds a prefix of the rejected writes, and that the later write
+     * overrides them.
+     */
     private static void assertPrefix(Trial trial, SimulatedDisk disk, boolean written) {
         try (Storage storage = trial.open(disk)) {
             TreeMap<Long, Bytes> found = RegionHistory.load(storage.regions());
-            assertTrue(!written || WRITTEN.equals(found.get(4L)), () -> "shows " + found);
+            assertTrue(
+                    !written || WRITTEN.equals(found.get(4L)),
+                    () -> "unexpected regions: " + found);
             found.remove(4L, WRITTEN);
             List<Long> ids = List.copyOf(found.headMap(10L).keySet());
             for (int i = 0; i < ids.size(); i++) {
                 long expected = i < 3 ? i + 1 : ids.contains(4L) ? i + 1 : i + 2;
-                assertEquals(expected, ids.get(i), () -> "shows " + found);
+                assertEquals(expected, ids.get(i), () -> "unexpected regions: " + found);
             }
         }
     }

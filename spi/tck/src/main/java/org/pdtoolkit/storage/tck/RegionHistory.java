@@ -16,9 +16,9 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Calls on a region store, and what it holds after every single write. */
+/** A sequence of region store calls, with the expected contents after each single write. */
 final class RegionHistory {
-    /** What becomes of the store between two writes; any but {@code WRITE} makes it durable. */
+    /** The type of a step. {@code SYNC} and {@code REOPEN} make the earlier writes durable. */
     private enum Kind {
         WRITE,
         SYNC,
@@ -27,7 +27,10 @@ final class RegionHistory {
 
     private record Step(Kind kind, List<Write> writes) {}
 
-    /** How far a run came: a crash leaves what some number of writes between these made. */
+    /**
+     * The progress of a run. After a crash, the store must reflect between {@code durable} and
+     * {@code begun} writes.
+     */
     static final class Progress {
         private int durable;
         private int begun;
@@ -57,7 +60,7 @@ final class RegionHistory {
     private List<Write> writes(Random random) {
         List<Write> writes = new ArrayList<>();
         for (int i = random.nextInt(7); i >= 0; i--) {
-            long id = random.nextLong(IDS) - 2; // unsigned: two are the highest there are
+            long id = random.nextLong(IDS) - 2; // -2 and -1 are the highest unsigned IDs.
             Write write = new Write(id, random.nextInt(4) == 0 ? null : value(random));
             writes.add(write);
             add(write);
@@ -65,7 +68,10 @@ final class RegionHistory {
         return writes;
     }
 
-    /** Many have one size, so that what is left of one write can stand in line with another. */
+    /**
+     * Returns a random value. Many values have the same size, so that remnants of one write can
+     * align with the records of another.
+     */
     private static Bytes value(Random random) {
         int dice = random.nextInt(12);
         byte[] value = new byte[dice == 0 ? 2000 : dice < 5 ? random.nextInt(300) : USUAL_BYTES];
@@ -73,7 +79,7 @@ final class RegionHistory {
         return Bytes.wrap(value);
     }
 
-    /** Of all there is: then much space can be given back at once. */
+    /** Deletes all regions, which lets the store reclaim a lot of space at once. */
     private List<Write> deletions() {
         List<Write> writes = last().keySet().stream().map(id -> new Write(id, null)).toList();
         writes.forEach(this::add);
@@ -94,12 +100,12 @@ final class RegionHistory {
         }
     }
 
-    /** What there is when all is written. */
+    /** Returns the expected contents after all writes. */
     TreeMap<Long, Bytes> last() {
         return states.get(states.size() - 1);
     }
 
-    /** Whether the region ever had this value. */
+    /** Returns whether the region ever had this value. */
     boolean held(long id, Bytes value) {
         return states.stream().anyMatch(state -> value.equals(state.get(id)));
     }
@@ -110,14 +116,14 @@ final class RegionHistory {
                 store.load(
                         (id, value) -> {
                             if (found.put(id, value) != null) {
-                                fail("region " + id + " came twice");
+                                fail("region " + id + " was loaded twice");
                             }
                         });
         assertEquals(found.size(), loaded.regions());
         return found;
     }
 
-    /** Runs until the end or the loss of power. */
+    /** Runs the steps until they end or the disk loses power. */
     Progress run(Trial trial, SimulatedDisk disk) {
         Progress progress = new Progress();
         Storage storage = null;
@@ -148,7 +154,10 @@ final class RegionHistory {
         return progress;
     }
 
-    /** Writes everything on a disk that fills up; makes room and repeats what was refused. */
+    /**
+     * Runs all writes, freeing space and retrying when the disk is full. Returns the number of
+     * calls that failed.
+     */
     int runPastFull(Trial trial, SimulatedDisk disk) {
         int refusals = 0;
         try (Storage storage = trial.open(disk)) {
@@ -168,23 +177,32 @@ final class RegionHistory {
         return refusals;
     }
 
-    /** Demands that {@code disk} holds what a crash may leave, and that the store goes on. */
+    /**
+     * Asserts that {@code disk} holds an allowed prefix of the writes, and that the recovered store
+     * accepts new writes.
+     */
     void check(Trial trial, Progress progress, SimulatedDisk disk, String where) {
         TreeMap<Long, Bytes> found;
         try (Storage storage = trial.open(disk)) {
             found = load(storage.regions());
             if (!states.subList(progress.durable, progress.begun + 1).contains(found)) {
-                fail(where + ": shows no prefix of what was written: " + found.keySet());
+                fail(
+                        where
+                                + ": the recovered regions match no allowed prefix of the writes: "
+                                + found.keySet());
             }
             Write more = new Write(IDS, Bytes.wrap(new byte[USUAL_BYTES]));
             storage.regions().write(List.of(more));
             apply(more, found);
             TreeMap<Long, Bytes> left = loadFrom(trial, disk.afterPowerLoss(Survivors.SOME, 1));
-            assertTrue(left.equals(found) || states.contains(left), where + ", cut in use");
-            assertEquals(found, loadFrom(trial, disk.afterKill()), where + ", killed in use");
+            assertTrue(
+                    left.equals(found) || states.contains(left),
+                    where + ", then a write, then power loss");
+            assertEquals(
+                    found, loadFrom(trial, disk.afterKill()), where + ", then a write, then kill");
             storage.regions().sync();
             left = loadFrom(trial, disk.afterPowerLoss(Survivors.NONE, 0));
-            assertEquals(found, left, where + ", then used, then cut");
+            assertEquals(found, left, where + ", then a synced write, then power loss");
         }
     }
 

@@ -18,16 +18,16 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.Storage;
 
-/** Rules RGN of {@link RegionStore} that need no crash. */
+/** Tests the RGN rules of {@link RegionStore} that need no simulated crash. */
 interface RegionRules extends KitSubject {
-    /** Disk space that a backend may hold beside its share, with small options. */
+    /** The constant overhead that rule RGN-04 allows with small options. */
     long SPARE_BYTES = 64 << 10;
 
-    /** Ends a test as skipped when the backend keeps no regions. */
+    /** Skips the test if the backend does not persist regions. */
     default void assumeRegions() {
         assumeTrue(
                 provider().capabilities().contains(Capability.REGIONS),
-                "the backend leaves out " + Capability.REGIONS);
+                "the backend lacks the capability " + Capability.REGIONS);
     }
 
     @Test
@@ -39,7 +39,7 @@ interface RegionRules extends KitSubject {
             try (Storage storage = open()) {
                 RegionStore store = storage.regions();
                 assertSame(store, storage.regions());
-                if (opening % 2 == 0) { // else the first write comes before the first load
+                if (opening % 2 == 0) { // Otherwise, write before the first load.
                     assertEquals(expected, RegionHistory.load(store));
                 }
                 for (int i = 0; i < 30; i++) {
@@ -78,7 +78,7 @@ interface RegionRules extends KitSubject {
                     () ->
                             store.load(
                                     (id, value) -> {
-                                        throw new ArithmeticException("of the visitor");
+                                        throw new ArithmeticException("thrown by the test visitor");
                                     }));
             store.write(List.of(new Write(3, Bytes.utf8("three"))));
             assertEquals(List.of(1L, 2L, 3L), List.copyOf(RegionHistory.load(store).keySet()));
@@ -91,7 +91,8 @@ interface RegionRules extends KitSubject {
         Random random = new Random(34);
         try (Storage storage = open()) {
             RegionStore store = storage.regions();
-            // Rewritten, then new ones for old ones, then fewer and fewer.
+            // Three phases: overwrite regions, replace old regions with new ones, then reduce their
+            // number.
             for (int i = 0; i < 3000; i++) {
                 List<Write> writes = new ArrayList<>();
                 long id = i < 1000 ? random.nextLong(500) : i;

@@ -15,16 +15,16 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.SnapshotStore.SnapshotId;
 import org.pdtoolkit.storage.Storage;
 
-/** Rules SNP of {@link SnapshotStore} that need no crash. */
+/** Tests the SNP rules of {@link SnapshotStore} that need no simulated crash. */
 interface SnapshotRules extends KitSubject {
-    /** Deterministic content. */
+    /** Returns pseudo-random content determined by the seed. */
     static byte[] content(long seed, int bytes) {
         byte[] content = new byte[bytes];
         new Random(seed).nextBytes(content);
         return content;
     }
 
-    /** Writes and publishes. */
+    /** Writes and publishes a snapshot. */
     static SnapshotId publish(SnapshotStore store, long index, long term, byte[] content)
             throws IOException {
         try (SnapshotStore.Writer writer = store.create(index, term)) {

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The whole kit. A backend's test class extends this and implements {@link KitSubject}; each test
- * is named by the rule it shows. At the end of the class one line says what was tried.
+ * The complete compatibility kit. A backend's test class extends this class and implements {@link
+ * KitSubject}. Each test name starts with the IDs of the rules that it checks. A summary line is
+ * printed after the last test.
  */
 public abstract class StorageKit
         implements ProviderRules,

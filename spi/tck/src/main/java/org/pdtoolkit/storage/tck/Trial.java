@@ -13,18 +13,21 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Runs histories of a backend on simulated disks and holds what is left against the reference. */
+/**
+ * Runs histories against a backend on simulated disks and compares the recovered state with the
+ * reference backend.
+ */
 final class Trial {
-    /** Where a simulated disk has the storage; neither directory exists at first. */
+    /** The data directory on a simulated disk. Neither it nor its parent exists initially. */
     static final String HOME = "/node/data";
 
     private final KitSubject subject;
 
-    /** Ends the test as skipped when the backend does not promise durability. */
+    /** Creates an instance, or skips the test if the backend is not durable. */
     Trial(KitSubject subject) {
         assumeTrue(
                 subject.provider().capabilities().contains(Capability.DURABLE),
-                "the backend leaves out " + Capability.DURABLE);
+                "the backend lacks the capability " + Capability.DURABLE);
         this.subject = subject;
     }
 
@@ -33,14 +36,17 @@ final class Trial {
         return subject.provider().open(disk.path(HOME), subject.smallOptions());
     }
 
-    /** A disk on which the whole history was run and the storage closed. */
+    /** Runs the whole history on a new disk, closes the storage, and returns the disk. */
     SimulatedDisk whole(History history) {
         SimulatedDisk disk = new SimulatedDisk();
         assertEquals(history.length(), run(history, disk));
         return disk;
     }
 
-    /** Runs until the end or the loss of power; returns the number of completed steps, or -1. */
+    /**
+     * Runs the history until it ends or the disk loses power. Returns the number of completed
+     * steps, or -1 if opening did not finish.
+     */
     int run(History history, SimulatedDisk disk) {
         int done = -1;
         Storage storage = null;
@@ -60,7 +66,10 @@ final class Trial {
         return done;
     }
 
-    /** The storage to go on with. */
+    /**
+     * Performs one step and returns the storage to use for the next, which is a new instance after
+     * a reopen.
+     */
     Storage perform(History.Step step, Storage storage, SimulatedDisk disk) {
         if (History.reopens(step)) {
             storage.close();
@@ -70,25 +79,29 @@ final class Trial {
         return storage;
     }
 
-    /** Ends threads and gives back memory of a storage whose disk does nothing any more. */
+    /** Closes a storage whose disk has lost power, to release its threads and memory. */
     static void closeDead(Storage storage) {
         try {
             if (storage != null) {
                 storage.close();
             }
         } catch (RuntimeException | SimulatedDisk.PowerLoss expected) {
-            return; // it has no power to write with
+            return; // Writes fail after a power loss.
         }
     }
 
-    /** What went on when the history stopped after {@code done} steps. */
+    /**
+     * Returns the name of the step that was running when the history stopped after {@code done}
+     * steps.
+     */
     static String nameOf(History history, int done) {
         return done < 0 || done >= history.length() ? "open or close" : history.step(done).name();
     }
 
     /**
-     * What a storage answers when it is opened on {@code disk}. What it shows, a node acts upon, so
-     * that must survive a loss of power; then it must go on working, and that must survive too.
+     * Opens the storage on {@code disk} and returns the recovered state. Because a node acts on
+     * that state, also asserts that it survives another power loss, and that new writes succeed and
+     * are durable.
      */
     Picture recover(SimulatedDisk disk, String where) {
         try {
@@ -99,7 +112,7 @@ final class Trial {
                         recovered,
                         storage.ordered().durableIndex(),
                         disk.afterPowerLoss(Survivors.NONE, 0),
-                        where + ", then shown, then cut");
+                        where + ", then recovery, then power loss");
                 goOn(storage);
             }
             try (Storage storage = open(disk.afterPowerLoss(Survivors.NONE, 0))) {
@@ -118,7 +131,9 @@ final class Trial {
             assertEquals(shown.log(), left.log(), where);
             assertEquals(shown.snapshots(), left.snapshots(), where);
             long applied = left.state().applied().index();
-            assertTrue(applied >= durableIndex, where + ": applied " + applied);
+            assertTrue(
+                    applied >= durableIndex,
+                    where + ": applied index is below the reported durable index: " + applied);
         }
     }
 
@@ -134,7 +149,7 @@ final class Trial {
     }
 
     private static void assertWentOn(Picture recovered, Picture now, String where) {
-        String after = where + ", then used, then cut";
+        String after = where + ", then new writes, then power loss";
         List<?> entries = now.log().entries();
         int before = recovered.log().entries().size();
         assertEquals(before + 1, entries.size(), after);
@@ -145,7 +160,10 @@ final class Trial {
         assertEquals(recovered.snapshots(), now.snapshots(), after);
     }
 
-    /** Demands that {@code disk} holds a state that an end after {@code completed} steps allows. */
+    /**
+     * Asserts that {@code disk} holds a state that is allowed after a crash with {@code completed}
+     * steps done.
+     */
     void check(History history, int completed, SimulatedDisk disk, String where) {
         int done = Math.max(completed, 0);
         int next = Math.min(done + 1, history.length());
@@ -163,15 +181,18 @@ final class Trial {
                 return;
             }
         }
-        fail(where + ": the ordered store shows no committed prefix: " + recovered.state());
+        fail(
+                where
+                        + ": the ordered store matches no allowed prefix of the commits: "
+                        + recovered.state());
     }
 
-    /** Closes after a failure, which closing may report once more. */
+    /** Closes a storage that has failed, ignoring a repeated report of the failure. */
     static void closeFailed(Storage storage) {
         try {
             storage.close();
         } catch (StorageException.Failed again) {
-            return; // known already
+            return; // The failure was already reported.
         }
     }
 }

@@ -21,7 +21,7 @@ import org.pdtoolkit.storage.OrderedStore.View;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Rule ORD-01 with readers beside the owner. */
+/** Tests rule ORD-01 with readers that run concurrently with the writer. */
 interface ViewRules extends KitSubject {
     int READERS = 3;
     int VIEWS_PER_READER = 100;
@@ -29,8 +29,8 @@ interface ViewRules extends KitSubject {
     int COMMITS_MAX = 20_000;
 
     /**
-     * State {@code i} has exactly the keys below {@code i % 23}, each with the value {@code i}, so
-     * one look tells whether a view is of one piece.
+     * State {@code i} holds exactly the keys below {@code i % 23}, each with the value {@code i},
+     * so a single scan shows whether a view is consistent.
      */
     @Test
     default void ORD_01_readersBesideTheOwnerSeeWholeStates() throws Exception {
@@ -104,7 +104,9 @@ interface ViewRules extends KitSubject {
         for (int i = 0; i < VIEWS_PER_READER; i++) {
             try (View view = store.view()) {
                 long number = view.applied().index();
-                assertTrue(number >= seen, number + " seen after " + seen);
+                assertTrue(
+                        number >= seen,
+                        number + " is lower than the applied index of an earlier view, " + seen);
                 seen = number;
                 for (int look = random.nextInt(3); look >= 0; look--) {
                     assertWhole(view, number);

@@ -1,8 +1,8 @@
 /**
- * The compatibility kit: what every storage backend must show, as JUnit tests named by rule.
+ * The compatibility kit: JUnit tests, named by rule, that every storage backend must pass.
  *
- * <p>To run it against a backend of your own, take {@code org.pdtoolkit:storage-tck} in test scope
- * and write this class:
+ * <p>To test your own backend, add {@code org.pdtoolkit:storage-tck} in test scope and write this
+ * class:
  *
  * <pre>{@code
  * class MyStorageKitTest extends StorageKit {
@@ -21,29 +21,31 @@
  * }</pre>
  *
  * <ul>
- *   <li>The provider needs a constructor without arguments, as for {@link java.util.ServiceLoader}:
- *       some tests open the directory in another process.
- *   <li>The small options make files roll, merge and be rewritten after a few kilobytes. A path of
- *       the backend that short histories do not visit is not tested.
- *   <li>A backend that is {@link org.pdtoolkit.storage.Capability#DURABLE} reaches its files
- *       through the given {@link java.nio.file.Path} and {@code java.nio} only, never through
- *       {@code java.io.File} or a mapping into memory. The kit then also opens it on a {@link
- *       org.pdtoolkit.storage.tck.disk.SimulatedDisk} and cuts the power, fails, fills up, damages
- *       and write-protects that at every step. A backend without the capability skips those tests.
- *   <li>If opening takes long, {@link org.pdtoolkit.storage.tck.KitSubject#opensOfADamageRule}
- *       bounds the tests about damage.
+ *   <li>The provider needs a no-argument constructor, as for {@link java.util.ServiceLoader},
+ *       because some tests open the directory in another process.
+ *   <li>The small options must make the backend roll, merge and rewrite files after a few
+ *       kilobytes. Code paths that short histories do not reach are not tested.
+ *   <li>A {@link org.pdtoolkit.storage.Capability#DURABLE} backend must access its files only
+ *       through the given {@link java.nio.file.Path} and {@code java.nio}, never through {@code
+ *       java.io.File} or memory mapping. The kit also runs it on a {@link
+ *       org.pdtoolkit.storage.tck.disk.SimulatedDisk} and injects power losses, I/O errors, a full
+ *       disk, corruption and read-only mode at every step. These tests are skipped for other
+ *       backends.
+ *   <li>If the backend opens slowly, override {@link
+ *       org.pdtoolkit.storage.tck.KitSubject#opensOfADamageRule} to shorten the corruption tests.
  * </ul>
  *
- * <p>The run ends with one line that counts what was tried. Tests with the tag {@code long} repeat
- * the same with many more histories and every byte of larger files; {@code scripts/test --long}
- * runs them, elsewhere {@code -Dgroups=long}. A failure names the history step, the disk step and
- * the seed, and the same numbers fail again.
+ * <p>A run ends with a summary line. Tests tagged {@code long} use many more histories and corrupt
+ * every byte of larger files; run them with {@code scripts/test --long}, or with {@code
+ * -Dgroups=long} in other projects. A failure reports the history step, the disk step and the seed,
+ * and is reproducible.
  *
- * <p>Where to start reading: {@link org.pdtoolkit.storage.tck.StorageKit} lists the groups of
- * rules; {@code Trial} is the argument why a recovered state is right; {@code History} makes the
- * calls. {@link org.pdtoolkit.storage.tck.MemoryStorageProvider} is the reference, and a storage
- * for tests that are about something else. In the tests of this module {@code plain} is a small
- * backend with files as a worked example, and {@code PlantedFlawsTest} plants a flaw against every
- * rule there and demands that the kit finds it. May import the JDK, the contracts and JUnit only.
+ * <p>Start with {@link org.pdtoolkit.storage.tck.StorageKit}, which lists the groups of rules.
+ * {@code History} generates the calls, and {@link org.pdtoolkit.storage.tck.Trial} validates the
+ * recovered state. {@link org.pdtoolkit.storage.tck.MemoryStorageProvider} is the reference backend
+ * and also serves tests of other components. In this module's tests, the package {@code plain} is a
+ * small example backend, and {@code PlantedFlawsTest} injects a bug for every rule into it and
+ * checks that the kit detects the bug. See also {@code pd-node/docs/STORAGE.md}. This package may
+ * import only the JDK, the SPI and JUnit.
  */
 package org.pdtoolkit.storage.tck;

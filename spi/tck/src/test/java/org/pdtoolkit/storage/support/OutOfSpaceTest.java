@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full disk is told from a broken one in every language of the system. */
+/** Checks that a full disk is distinguished from an I/O error in any system locale. */
 class OutOfSpaceTest {
     @ParameterizedTest
     @CsvSource(

@@ -12,7 +12,9 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** The kit on a backend that was written before there were regions: it knows no method of them. */
+/**
+ * Runs the kit on a backend that predates the region store and does not override {@code regions()}.
+ */
 class OldBackendKitTest extends StorageKit {
     private final StorageProvider provider = new OldProvider(new MemoryStorageProvider());
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
-/** The kit on a backend with files: what a backend's author writes. */
+/** Runs the kit on the example file backend, as a backend author would. */
 @Tag("slow")
 class PlainStorageKitTest extends StorageKit {
     private final StorageProvider provider = new PlainStorageProvider();

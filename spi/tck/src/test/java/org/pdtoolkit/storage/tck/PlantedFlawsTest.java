@@ -29,7 +29,7 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.Flaw;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
-/** Proof of the kit: of a backend that breaks one promise, the tests of that rule fail. */
+/** Tests the kit itself: when a backend breaks a rule, a test for that rule must fail. */
 @Tag("slow")
 class PlantedFlawsTest {
     @TempDir Path temporary;
@@ -52,7 +52,7 @@ class PlantedFlawsTest {
         return kit;
     }
 
-    /** Tests of the fast shape, in the order of their names. */
+    /** Returns the kit's tests that are not tagged {@code long}, sorted by name. */
     private static List<Method> tests() {
         return Arrays.stream(StorageKit.class.getMethods())
                 .filter(method -> !KitCounts.rulesOf(method).isEmpty())

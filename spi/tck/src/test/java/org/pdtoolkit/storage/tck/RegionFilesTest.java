@@ -20,12 +20,15 @@ import org.pdtoolkit.storage.support.RegionFiles;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** What the kit cannot bring about without knowing the files. */
+/** Tests cases that depend on the region file format, which the generic kit cannot produce. */
 class RegionFilesTest {
-    /** With these bytes a record takes one block of the disk, which a crash keeps or loses. */
+    /**
+     * The value size at which a record fills exactly one disk block, the unit that a crash keeps or
+     * loses.
+     */
     private static final int BLOCK_VALUE = 512 - 20;
 
-    /** And with these one together with the mark that a sync leaves. */
+    /** The value size at which a record and a sync marker together fill one disk block. */
     private static final int FIRST_VALUE = 512 - 20 - 32;
 
     private static RegionFiles open(SimulatedDisk disk, long allowance) {
@@ -55,7 +58,10 @@ class RegionFilesTest {
         assertEquals(expected.keySet(), found);
     }
 
-    /** Blocks that survived behind a lost one must not line up with what is written there next. */
+    /**
+     * Blocks that survive after a lost block must not become valid again when the gap is
+     * overwritten.
+     */
     @Test
     void whatSurvivedBehindAHoleNeverComesBack() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -95,7 +101,7 @@ class RegionFilesTest {
         }
     }
 
-    /** A file that tells of deletions goes after those that hold the deleted regions. */
+    /** A file with tombstones must be deleted after the files that hold the deleted regions. */
     @Test
     void deletedRegionsStayAwayWhileTheirFilesAreDeleted() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -118,11 +124,11 @@ class RegionFilesTest {
         SimulatedDisk disk = new SimulatedDisk();
         SimulatedDisk failing;
         try (RegionFiles files = open(disk, 16 << 20)) {
-            files.write(puts(0, 4096, 1000)); // four reads
+            files.write(puts(0, 4096, 1000)); // Loading takes four reads.
             failing = disk.afterKill();
         }
         try (RegionFiles files = open(failing, 16 << 20)) {
-            failing.failReadAt(failing.reads() + 3); // after the listing and the first part
+            failing.failReadAt(failing.reads() + 3); // Fail the second part.
             RegionStore.Loaded loaded = files.load((id, value) -> {});
             assertTrue(loaded.regions() > 2900 && loaded.regions() < 3100, loaded.toString());
             assertTrue(loaded.damage().orElseThrow().contains("0000001.regions at offset 10"));
@@ -137,9 +143,9 @@ class RegionFilesTest {
         }
         Path file = disk.path("/regions/0000001.regions");
         byte[] bytes = Files.readAllBytes(file);
-        System.arraycopy(bytes, 512, bytes, 4 * 512, 512); // region 2 where 5 was
+        System.arraycopy(bytes, 512, bytes, 4 * 512, 512); // Copy region 2 over region 5.
         Files.write(file, bytes);
-        Files.write(disk.path("/regions/0000002.regions"), bytes); // all of it in another file
+        Files.write(disk.path("/regions/0000002.regions"), bytes); // Copy to another file.
         try (RegionFiles files = open(disk, 1 << 20)) {
             TreeMap<Long, Bytes> found = new TreeMap<>();
             RegionStore.Loaded loaded = files.load(found::put);

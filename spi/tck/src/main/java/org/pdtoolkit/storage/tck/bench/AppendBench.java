@@ -17,11 +17,11 @@ import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * Appends of 256-byte records that end on stable media.
+ * Benchmarks durable appends of 256-byte records.
  *
- * <p>The bare disk does what any log must do at least: it writes the same data bytes into a
- * preallocated file and forces it. All take turns in short rounds, so that other load on the
- * machine hits all of them. A log is compacted as it grows, as a node does.
+ * <p>The baseline ("raw") does the minimum work of any log: it writes the same data into a
+ * preallocated file and syncs it. The baseline and the backends alternate in short rounds, so that
+ * background load affects them equally. Logs are compacted as they grow, as in a node.
  */
 final class AppendBench {
     private static final int RECORD_BYTES = 256;
@@ -77,7 +77,7 @@ final class AppendBench {
             long nanos = (long) (seconds * 1e9 / ROUNDS);
             Map<String, Timing> timings = new LinkedHashMap<>();
             for (Map.Entry<String, Timing.Work> work : works.entrySet()) {
-                new Timing().round(work.getValue(), 2 * nanos); // warm
+                new Timing().round(work.getValue(), 2 * nanos); // warm-up
                 timings.put(work.getKey(), new Timing());
             }
             for (int i = 0; i < ROUNDS; i++) {

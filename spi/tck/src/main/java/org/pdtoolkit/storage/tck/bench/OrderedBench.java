@@ -14,10 +14,10 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageProvider;
 
 /**
- * The ordered store with many keys, and how long it takes to open it after kill -9.
+ * Benchmarks the ordered store with many keys, including the time to open it after kill -9.
  *
- * <p>Each backend works in processes of its own with the same heap: one fills the store and is
- * killed while it goes on, a fresh one opens it.
+ * <p>Each backend runs in two child processes with the same heap size. The first fills the store
+ * and is killed while writing; the second opens the store.
  */
 final class OrderedBench {
     private static final int VALUE_BYTES = 256;
@@ -27,7 +27,7 @@ final class OrderedBench {
 
     private OrderedBench() {}
 
-    /** What the two processes run. */
+    /** The entry point of both child processes. */
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[1]);
         StorageProvider provider = StorageBenchmark.provider(args[2]);
@@ -63,7 +63,7 @@ final class OrderedBench {
         read(store, keys, provider.name(), report);
         System.out.println(TwoProcesses.FILLED);
         Random random = new Random(2);
-        for (long applied = keys; ; applied++) { // until it is killed
+        for (long applied = keys; ; applied++) { // Runs until killed.
             commit(store, random.nextInt(keys), applied);
             if (applied % 100 == 0) {
                 store.sync();
@@ -126,7 +126,9 @@ final class OrderedBench {
                 if (view.applied().index() < keys - BATCH
                         || view.get(Space.HISTORY, Bytes.ofLong(keys - 1L)) == null) {
                     throw new IllegalStateException(
-                            provider.name() + " lost what was forced: " + view.applied());
+                            provider.name()
+                                    + " lost synced data; recovered state is "
+                                    + view.applied());
                 }
             }
             report.line("open-after-kill")

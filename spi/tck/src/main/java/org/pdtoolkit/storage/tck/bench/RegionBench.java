@@ -11,7 +11,10 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** The region store with many regions: writing all, changing some, loading after kill -9. */
+/**
+ * Benchmarks the region store with many regions: the initial write, updates, and loading after kill
+ * -9.
+ */
 final class RegionBench {
     private static final int VALUE_BYTES = 250;
     private static final int BATCH = 1000;
@@ -20,7 +23,7 @@ final class RegionBench {
 
     private RegionBench() {}
 
-    /** What the two processes run. */
+    /** The entry point of both child processes. */
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[1]);
         StorageProvider provider = StorageBenchmark.provider(args[2]);
@@ -57,7 +60,7 @@ final class RegionBench {
                 .print();
         change(store, regions, provider.name(), report);
         System.out.println(TwoProcesses.FILLED);
-        while (true) { // until it is killed
+        while (true) { // Runs until killed.
             store.write(List.of(region(1 + random.nextInt(regions), random)));
         }
     }
@@ -68,7 +71,10 @@ final class RegionBench {
         return new RegionStore.Write(id, Bytes.wrap(value));
     }
 
-    /** Changes as many regions as there are, some at a time: files are rewritten meanwhile. */
+    /**
+     * Makes as many updates as there are regions, in small batches, so that the measurement
+     * includes compaction.
+     */
     private static void change(RegionStore store, int regions, String backend, Report report)
             throws IOException {
         Random random = new Random(2);

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Prints measurements, one line each: aligned text, or JSON for programs. */
+/** Prints one line per measurement, as aligned text or JSON. */
 final class Report {
     private final PrintStream out;
     private final boolean json;
@@ -20,7 +20,7 @@ final class Report {
         return new Line().text("bench", bench);
     }
 
-    /** One measurement being put together. */
+    /** Builds the output line for one measurement. */
     final class Line {
         private final Map<String, String> texts = new LinkedHashMap<>();
         private final Map<String, String> numbers = new LinkedHashMap<>();

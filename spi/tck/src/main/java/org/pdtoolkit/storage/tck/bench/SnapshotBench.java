@@ -11,7 +11,9 @@ import java.util.Random;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
 
-/** Snapshots written and read as streams, beside the same bytes in a bare file. */
+/**
+ * Benchmarks streaming snapshot writes and reads, against writing the same bytes to a plain file.
+ */
 final class SnapshotBench {
     private static final int BLOCK = 64 << 10;
     private static final double MIB = 1 << 20;
@@ -27,7 +29,7 @@ final class SnapshotBench {
         double raw = rawWrite(directory.resolve("raw-snapshot"), block, blocks);
         for (Map.Entry<String, Storage> entry : storages.entrySet()) {
             SnapshotStore store = entry.getValue().snapshots();
-            write(store, 1, block, blocks); // warm
+            write(store, 1, block, blocks); // warm-up
             long started = System.nanoTime();
             SnapshotStore.SnapshotId id = write(store, 2, block, blocks);
             double written = Timing.seconds(started);
@@ -40,7 +42,8 @@ final class SnapshotBench {
                 }
             }
             if (read != id.bytes()) {
-                throw new IllegalStateException(read + " bytes read of " + id);
+                throw new IllegalStateException(
+                        read + " bytes read, which differs from the size of " + id);
             }
             report.line("snapshot")
                     .text("backend", entry.getKey())

@@ -14,10 +14,10 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageProvider;
 
 /**
- * Measures every backend on the class path against the bare disk and against each other.
+ * Compares storage backends on the class path with each other and with raw file I/O.
  *
- * <p>{@code StorageBenchmark DIRECTORY BACKENDS SECONDS KEYS MEBIBYTES JSON}; {@code
- * scripts/bench/storage} fills these in.
+ * <p>Usage: {@code StorageBenchmark DIRECTORY BACKENDS SECONDS KEYS MEBIBYTES JSON}. {@code
+ * scripts/bench/storage} supplies the arguments.
  */
 public final class StorageBenchmark {
     private StorageBenchmark() {}
@@ -29,7 +29,7 @@ public final class StorageBenchmark {
         int keys = Integer.parseInt(args[3]);
         int mebibytes = Integer.parseInt(args[4]);
         boolean json = Boolean.parseBoolean(args[5]);
-        backends.forEach(StorageBenchmark::provider); // an unknown one is refused before the work
+        backends.forEach(StorageBenchmark::provider); // Fail early on an unknown name.
         Files.createDirectories(base);
         Path directory = Files.createTempDirectory(base, "storage-benchmark");
         try {
@@ -58,14 +58,21 @@ public final class StorageBenchmark {
         }
     }
 
-    /** Errors: {@link IllegalArgumentException} that names those there are. */
+    /**
+     * Returns the provider with the given name.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the available names
+     */
     static StorageProvider provider(String name) {
         Map<String, StorageProvider> found = new TreeMap<>();
         ServiceLoader.load(StorageProvider.class).forEach(p -> found.put(p.name(), p));
         StorageProvider provider = found.get(name);
         if (provider == null) {
             throw new IllegalArgumentException(
-                    "no storage \"" + name + "\" on the class path; there is " + found.keySet());
+                    "no storage backend \""
+                            + name
+                            + "\" on the class path; available backends: "
+                            + found.keySet());
         }
         return provider;
     }

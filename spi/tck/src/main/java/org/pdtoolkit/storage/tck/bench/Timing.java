@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Times of many runs of one piece of work, in nanoseconds. */
+/** Records the durations of repeated runs of an operation, in nanoseconds. */
 final class Timing {
-    /** Work to be timed. */
+    /** The operation to time. */
     interface Work {
         void run() throws IOException;
     }
 
-    /** Seconds since that reading of the monotonic clock. */
+    /** Returns the seconds elapsed since the given {@link System#nanoTime} value. */
     static double seconds(long startedNanos) {
         return (System.nanoTime() - startedNanos) / 1e9;
     }
@@ -20,7 +20,7 @@ final class Timing {
     private final List<long[]> rounds = new ArrayList<>();
     private long[] sorted;
 
-    /** Repeats the work for about this long. */
+    /** Runs the operation repeatedly for about {@code nanos} nanoseconds, timing each run. */
     void round(Work work, long nanos) throws IOException {
         long[] times = new long[1 << 10];
         int count = 0;
@@ -38,7 +38,7 @@ final class Timing {
         sorted = null;
     }
 
-    /** Runs the work one more time. */
+    /** Runs and times the operation once. */
     void once(Work work) throws IOException {
         long started = System.nanoTime();
         work.run();
@@ -57,7 +57,7 @@ final class Timing {
         return Arrays.stream(sorted()).average().orElse(0) / 1e3;
     }
 
-    /** The time that {@code percent} of the runs do not exceed. */
+    /** Returns the given percentile of the durations, in microseconds. */
     double micros(int percent) {
         long[] all = sorted();
         return all[(int) ((all.length - 1L) * percent / 100)] / 1e3;

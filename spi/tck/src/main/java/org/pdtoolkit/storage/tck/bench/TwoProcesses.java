@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two processes for a benchmark, one after the other: the first fills a store and is killed while
- * it goes on, a fresh one opens it. Either runs {@code main} of the benchmark with the task {@code
- * fill} or {@code open}, the directory, the backend, a count, and whether to print JSON.
+ * Runs a benchmark in two consecutive child processes. The first fills a store and is killed while
+ * writing; the second opens the store. Each runs the benchmark's {@code main} with these arguments:
+ * {@code fill} or {@code open}, the directory, the backend, a count, and whether to print JSON.
  */
 final class TwoProcesses {
-    /** What the first process prints when it may be killed. */
+    /** The line that the first process prints when it is ready to be killed. */
     static final String FILLED = "filled";
 
     private TwoProcesses() {}
@@ -70,7 +70,7 @@ final class TwoProcesses {
             System.out.println(line);
         }
         if (last != null) {
-            throw new IOException("the process that fills the store ended early");
+            throw new IOException("the child process exited before it had filled the store");
         }
     }
 
@@ -83,7 +83,7 @@ final class TwoProcesses {
         }
     }
 
-    /** Bytes of the heap that are in use after a collection. */
+    /** Runs a garbage collection and returns the used heap in bytes. */
     static long usedHeap() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();

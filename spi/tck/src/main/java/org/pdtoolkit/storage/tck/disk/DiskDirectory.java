@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Names with every edition since the last sync, the durable one first. */
+/**
+ * A simulated directory. Keeps every version of its entries since the last sync; the first version
+ * is the durable one.
+ */
 final class DiskDirectory implements DiskNode {
     private final List<TreeMap<String, DiskNode>> editions = new ArrayList<>();
 

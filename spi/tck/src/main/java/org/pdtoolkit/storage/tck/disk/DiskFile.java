@@ -7,11 +7,16 @@ import java.util.Map;
 import java.util.Random;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Content of a file, and how it came from what was forced last. */
+/**
+ * A simulated file. Keeps the durable content, the current content, and the changes since the last
+ * sync.
+ */
 final class DiskFile implements DiskNode {
     private static final int BLOCK = 512;
 
-    /** A write at {@code position}, or with no bytes a cut to that size. */
+    /**
+     * A write at {@code position}, or a truncation to that size if {@code bytes} is {@code null}.
+     */
     private record Change(int position, byte[] bytes) {
         int sizeAfter(int size) {
             return bytes == null
@@ -20,7 +25,7 @@ final class DiskFile implements DiskNode {
         }
     }
 
-    /** Bytes behind {@code size} are 0. */
+    /** The content of a file. Array elements at and after {@code size} are zero. */
     private static final class Image {
         private byte[] bytes = new byte[0];
         private int size;
@@ -121,7 +126,10 @@ final class DiskFile implements DiskNode {
                 });
     }
 
-    /** The size of one state since the last force, and each block from any of them. */
+    /**
+     * Returns random post-crash content. The size and each block come independently from any state
+     * since the last sync.
+     */
     private byte[] someSurviving(Random random) {
         int[] sizes = new int[unforced.size() + 1];
         sizes[0] = durable.size;
@@ -149,7 +157,10 @@ final class DiskFile implements DiskNode {
         return result;
     }
 
-    /** The oldest and the newest state are as likely as all those between together. */
+    /**
+     * Picks a random state: the oldest or the newest half of the time, otherwise any state with
+     * equal probability.
+     */
     private static int pick(int states, Random random) {
         return switch (random.nextInt(4)) {
             case 0 -> 0;

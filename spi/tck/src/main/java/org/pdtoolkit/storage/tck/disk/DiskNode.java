@@ -4,14 +4,19 @@ import java.util.Map;
 import java.util.Random;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** What a name of a directory stands for. Thread: guarded by the disk. */
+/** A file or directory, like an inode. Guarded by the disk's monitor. */
 sealed interface DiskNode permits DiskFile, DiskDirectory {
-    /** Makes everything so far durable: of a file its content, of a directory its names. */
+    /** Makes the content of a file, or the entries of a directory, durable. */
     void force();
 
-    /** The same with its pending changes; {@code copies} has what was copied already. */
+    /**
+     * Returns a deep copy that includes unsynced changes. {@code copies} holds the nodes already
+     * copied.
+     */
     DiskNode copy(Map<DiskNode, DiskNode> copies);
 
-    /** A node with what a loss of power leaves of this one, all of it durable. */
+    /**
+     * Returns the state of this node after a power loss, as a new node with no unsynced changes.
+     */
     DiskNode surviving(Survivors survivors, Random random);
 }

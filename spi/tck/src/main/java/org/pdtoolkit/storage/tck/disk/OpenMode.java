@@ -14,9 +14,9 @@ import java.nio.file.OpenOption;
 import java.util.Set;
 
 /**
- * How a channel is opened.
+ * The options that a channel was opened with.
  *
- * @param synced every write is forced at once
+ * @param synced whether every write is synced immediately
  */
 record OpenMode(
         boolean read,
@@ -33,7 +33,7 @@ record OpenMode(
         boolean truncate = options.contains(TRUNCATE_EXISTING);
         if (append && (options.contains(READ) || truncate)) {
             throw new IllegalArgumentException(
-                    "APPEND goes with neither READ nor TRUNCATE_EXISTING");
+                    "APPEND cannot be combined with READ or TRUNCATE_EXISTING");
         }
         if (options.contains(DELETE_ON_CLOSE)) {
             throw new UnsupportedOperationException("DELETE_ON_CLOSE");

@@ -16,8 +16,9 @@ import java.util.Objects;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Fault;
 
 /**
- * An open file or directory. A deleted file lives on in its channels. Cannot be mapped into memory.
- * Thread: safe; an interrupt closes it, as it does every {@link FileChannel}.
+ * A channel to a simulated file or directory. A deleted file stays accessible through its open
+ * channels. Memory mapping is not supported. Thread-safe; an interrupt closes the channel, as with
+ * any {@link FileChannel}.
  */
 final class SimulatedChannel extends FileChannel {
     private static final int TRANSFER_BYTES = 8192;
@@ -37,7 +38,10 @@ final class SimulatedChannel extends FileChannel {
         long run() throws IOException;
     }
 
-    /** Runs under the monitor of the disk, interruptible as the contract of the class demands. */
+    /**
+     * Runs an operation under the disk's monitor, with the interrupt handling that {@link
+     * FileChannel} requires.
+     */
     private long operate(Operation operation) throws IOException {
         requireOpen();
         boolean completed = false;
@@ -83,7 +87,7 @@ final class SimulatedChannel extends FileChannel {
 
     private static void requireNotNegative(long number) {
         if (number < 0) {
-            throw new IllegalArgumentException("negative: " + number);
+            throw new IllegalArgumentException("position or size must not be negative: " + number);
         }
     }
 
@@ -109,7 +113,7 @@ final class SimulatedChannel extends FileChannel {
     private int readAt(ByteBuffer target, long at) throws IOException {
         DiskFile file = file();
         if (target.isReadOnly()) {
-            throw new IllegalArgumentException("read-only buffer");
+            throw new IllegalArgumentException("cannot read into a read-only buffer");
         }
         disk.countRead(null);
         if (!target.hasRemaining()) {
@@ -301,10 +305,13 @@ final class SimulatedChannel extends FileChannel {
 
     @Override
     public MappedByteBuffer map(MapMode mapMode, long from, long size) {
-        throw new UnsupportedOperationException("a simulated disk cannot be mapped");
+        throw new UnsupportedOperationException("a simulated disk does not support memory mapping");
     }
 
-    /** Never blocks: every holder is in this process, and overlapping is refused within one. */
+    /**
+     * Never blocks, because all lock holders are in this process, where an overlapping lock throws
+     * instead.
+     */
     @Override
     public FileLock lock(long from, long size, boolean shared) throws IOException {
         return tryLock(from, size, shared);
@@ -333,6 +340,6 @@ final class SimulatedChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // its locks are no longer valid, and the node needs no count of its channels
+        // Nothing to release: closing invalidates the locks, and nodes do not count their channels.
     }
 }

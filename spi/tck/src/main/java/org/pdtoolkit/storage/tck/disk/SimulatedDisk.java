@@ -15,26 +15,30 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * A file system in memory that can lose power, fail, fill up or turn read-only at any step; any
- * code on {@code java.nio.file} and {@link java.nio.channels.FileChannel} runs on its {@link
- * #path}s unchanged.
+ * An in-memory file system that can lose power, fail, fill up or become read-only at any step. Code
+ * that uses {@code java.nio.file} and {@link java.nio.channels.FileChannel} runs unchanged on its
+ * {@link #path}s. Errors have the same messages as the operating system's.
  *
- * <p>Fault model. Every creation of a file or directory, write, truncation, force, rename, deletion
- * and directory sync (forcing a channel that is open on a directory, as on Linux) is one
- * <em>step</em>, numbered from 1. A loss of power interrupts a write half way and happens just
- * before any other step. What then survives ({@link Survivors}): of a file, for each 512-byte block
- * on its own, any state it had since the last force; its size likewise; of a directory, any prefix
- * of its changes since the last sync, since file systems keep their order. A new file or directory
- * has a durable name once its parent is synced. Blocks are never torn inside except by the
- * interrupted write itself. Errors carry the words of the operating system.
+ * <p>Each file or directory creation, write, truncation, force, rename, deletion and directory sync
+ * (forcing a channel that is open on a directory, as on Linux) is one <em>step</em>. Steps are
+ * numbered from 1. A power loss interrupts a write halfway, or happens just before any other kind
+ * of step. {@link Survivors} selects what remains:
  *
- * <p>A disk is kept in memory by its paths. Thread: safe.
+ * <ul>
+ *   <li>Each 512-byte block of a file, and the file size, independently keep any state that they
+ *       had since the last force. Only the interrupted write can tear a block.
+ *   <li>A directory keeps any prefix of its changes since the last sync, because file systems
+ *       preserve their order. The name of a new file or directory is durable once its parent is
+ *       synced.
+ * </ul>
+ *
+ * <p>A disk stays in memory as long as any of its paths is reachable. Thread-safe.
  */
 public final class SimulatedDisk {
     private static final int NEVER = Integer.MAX_VALUE;
     private static final long CAPACITY = 1L << 40;
 
-    /** The power is gone; thrown by the interrupted step and by every one after it. */
+    /** Signals a simulated power loss. Thrown by the interrupted step and by all later steps. */
     public static final class PowerLoss extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -43,22 +47,22 @@ public final class SimulatedDisk {
         }
     }
 
-    /** What of the unforced changes is there after the crash. */
+    /** Selects which unsynced changes survive a power loss. */
     public enum Survivors {
-        /** All of them: they had reached the media in time. */
+        /** All unsynced changes survive. */
         ALL,
-        /** None of them. */
+        /** No unsynced change survives. */
         NONE,
-        /** Any, by chance. */
+        /** A random subset of the unsynced changes survives. */
         SOME
     }
 
-    /** What becomes of one step. */
+    /** The fault injected into a step. */
     enum Fault {
         NONE,
         POWER_LOSS,
         ERROR,
-        /** The first step that finds no room: a write is done in part, and says so. */
+        /** The first step on a full disk. A write is partial and returns a short count. */
         FILLS_UP,
         FULL
     }
@@ -83,42 +87,51 @@ public final class SimulatedDisk {
         this.root = root;
     }
 
-    /** A path of this disk; {@code /} exists from the start. */
+    /** Returns a path on this disk. Initially only {@code /} exists. */
     public Path path(String text) {
         return fileSystem.getPath(text);
     }
 
-    /** Steps done so far. */
+    /** Returns the number of steps so far. */
     public synchronized int steps() {
         return steps;
     }
 
-    /** Reads of a file and listings of a directory so far. */
+    /** Returns the number of file reads and directory listings so far. */
     public synchronized int reads() {
         return reads;
     }
 
-    /** Loses power at this step. */
+    /** Schedules a power loss at the given step. */
     public synchronized void losePowerAt(int step) {
         powerLossAt = step;
     }
 
-    /** Whether the power is gone; whatever else a caller saw then, it was the crash. */
+    /**
+     * Returns whether the disk has lost power. If so, any exception that the caller saw is due to
+     * the crash.
+     */
     public synchronized boolean lostPower() {
         return dead;
     }
 
-    /** Fails this step with an input/output error; a write is done by half, a force not at all. */
+    /**
+     * Makes the given step fail with an I/O error. A failed write writes half of its bytes; a
+     * failed force syncs nothing.
+     */
     public synchronized void failAt(int step) {
         errorAt = step;
     }
 
-    /** Fails this read, and no other, with an input/output error. */
+    /** Makes only the given read fail with an I/O error. */
     public synchronized void failReadAt(int read) {
         readErrorAt = read;
     }
 
-    /** From this step on fails what creates or extends a file, until {@link #makeRoom}. */
+    /**
+     * Makes the disk full from the given step until {@link #makeRoom}: creating or extending a file
+     * fails.
+     */
     public synchronized void fullFrom(int step) {
         fullFrom = step;
     }
@@ -127,25 +140,25 @@ public final class SimulatedDisk {
         fullFrom = NEVER;
     }
 
-    /** From now on refuses every change, as a file system mounted read-only does. */
+    /** Rejects all further changes, like a file system that is mounted read-only. */
     public synchronized void turnReadOnly() {
         readOnly = true;
     }
 
-    /** A powered disk with what is left of this one. */
+    /** Returns a new, working disk with the data that survives a power loss of this one. */
     public synchronized SimulatedDisk afterPowerLoss(Survivors survivors, long seed) {
         return new SimulatedDisk(root.surviving(survivors, new Random(seed)));
     }
 
     /**
-     * The same disk after the process was killed: nothing is locked, and what was not forced is
-     * there for every reader and can still be lost.
+     * Returns a copy of this disk as it is after the process is killed. All locks are released.
+     * Unsynced changes are readable but can still be lost in a power loss.
      */
     public synchronized SimulatedDisk afterKill() {
         return new SimulatedDisk(root.copy(new IdentityHashMap<>()));
     }
 
-    /** Every file with its size. */
+    /** Returns the size of every file, by path. */
     public synchronized Map<Path, Integer> files() {
         Map<Path, Integer> sizes = new TreeMap<>();
         collect(root, path("/"), sizes);
@@ -166,8 +179,8 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Every file and directory (with a slash at its end) with its bytes, if nothing of it can be
-     * lost any more. A caller that opens two disks that are equal in this meets the same.
+     * Returns the contents of all files and directories by path, or empty if there are unsynced
+     * changes. Directory paths end with a slash. Two disks with equal results behave identically.
      */
     public synchronized Optional<Map<String, Bytes>> settled() {
         Map<String, Bytes> all = new HashMap<>();
@@ -189,7 +202,7 @@ public final class SimulatedDisk {
         return settled;
     }
 
-    /** Damages the media: flips a bit of a byte. */
+    /** Simulates corruption by flipping one bit of a file. */
     public synchronized void flip(Path file, int position, int bit) {
         DiskFile damaged = (DiskFile) find(SimulatedPath.of(file));
         byte[] one = new byte[1];
@@ -199,16 +212,16 @@ public final class SimulatedDisk {
         damaged.force();
     }
 
-    /** Damages the media: cuts a file. */
+    /** Simulates corruption by truncating a file. */
     public synchronized void cut(Path file, int size) {
         DiskFile damaged = (DiskFile) find(SimulatedPath.of(file));
         damaged.truncate(size);
         damaged.force();
     }
 
-    // What follows is for the file system; every caller holds the monitor of this disk.
+    // The methods below are for the file system classes. Callers must hold this disk's monitor.
 
-    /** Counts a step and says what becomes of it. */
+    /** Counts a step and returns the fault to inject into it. */
     Fault step(boolean needsSpace) {
         requirePower();
         steps++;
@@ -225,7 +238,7 @@ public final class SimulatedDisk {
         return Fault.NONE;
     }
 
-    /** One step that happens whole or not at all. */
+    /** Counts an atomic step and throws if a fault is injected into it. */
     void wholeStep(boolean needsSpace, Path path) throws IOException {
         raise(step(needsSpace), path);
     }
@@ -241,7 +254,10 @@ public final class SimulatedDisk {
         }
     }
 
-    /** As the JDK does it: errors of a name carry it, errors of an open channel do not. */
+    /**
+     * Creates an exception as the JDK does: with the path for path operations, and without it for
+     * operations on an open channel.
+     */
     private static IOException error(Path path, String reason) {
         return path == null
                 ? new IOException(reason)
@@ -277,7 +293,7 @@ public final class SimulatedDisk {
         return steps >= fullFrom ? 0 : CAPACITY;
     }
 
-    /** What {@code path} stands for, or {@code null}. */
+    /** Returns the node at {@code path}, or {@code null} if there is none. */
     DiskNode find(SimulatedPath path) {
         DiskNode node = root;
         for (String name : path.real().names()) {
@@ -295,7 +311,7 @@ public final class SimulatedDisk {
         return node;
     }
 
-    /** The directory that has or will have the name of {@code path}. */
+    /** Returns the parent directory of {@code path}, which itself need not exist. */
     DiskDirectory parent(SimulatedPath path) throws IOException {
         requirePower();
         SimulatedPath parent = path.real().getParent();
@@ -309,7 +325,7 @@ public final class SimulatedDisk {
         return (DiskDirectory) node;
     }
 
-    /** Locks held on a file, for its channels to look through. */
+    /** Returns the mutable list of locks on a file, shared by all its channels. */
     List<SimulatedLock> locks(DiskNode file) {
         return locks.computeIfAbsent(file, any -> new ArrayList<>());
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The names of one disk. Thread: safe. */
+/** The {@link FileSystem} of one simulated disk. Thread-safe. */
 final class SimulatedFileSystem extends FileSystem {
     private static final AtomicLong LAST_ID = new AtomicLong();
 
@@ -28,7 +28,7 @@ final class SimulatedFileSystem extends FileSystem {
         return disk;
     }
 
-    /** Differs from every other disk of this process. */
+    /** Returns an ID that is unique among the disks of this process. */
     long id() {
         return id;
     }
@@ -40,7 +40,7 @@ final class SimulatedFileSystem extends FileSystem {
 
     @Override
     public void close() {
-        throw new UnsupportedOperationException("a simulated disk stays open");
+        throw new UnsupportedOperationException("a simulated disk cannot be closed");
     }
 
     @Override
@@ -96,11 +96,11 @@ final class SimulatedFileSystem extends FileSystem {
 
     @Override
     public UserPrincipalLookupService getUserPrincipalLookupService() {
-        throw new UnsupportedOperationException("no users");
+        throw new UnsupportedOperationException("a simulated disk does not support user lookup");
     }
 
     @Override
     public WatchService newWatchService() {
-        throw new UnsupportedOperationException("no watching");
+        throw new UnsupportedOperationException("a simulated disk does not support watch services");
     }
 }

@@ -3,7 +3,7 @@ package org.pdtoolkit.storage.tck.disk;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileLock;
 
-/** A held range of a file. Thread: safe. */
+/** A lock on a byte range of a simulated file. Thread-safe. */
 final class SimulatedLock extends FileLock {
     private final SimulatedChannel holder;
     private volatile boolean released;

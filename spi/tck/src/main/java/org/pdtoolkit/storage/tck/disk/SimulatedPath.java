@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A name on one disk, in the form of Unix; equal to another only on the same disk. */
+/** A Unix-style path on a simulated disk. Paths on different disks are never equal. */
 final class SimulatedPath implements Path {
     private final SimulatedFileSystem fileSystem;
     private final boolean absolute;
@@ -44,7 +44,7 @@ final class SimulatedPath implements Path {
         return fileSystem.disk();
     }
 
-    /** From the root, without dots. */
+    /** Returns the absolute, normalized path. */
     SimulatedPath real() {
         return toAbsolutePath().normalize();
     }
@@ -93,7 +93,8 @@ final class SimulatedPath implements Path {
     @Override
     public SimulatedPath subpath(int from, int until) {
         if (from < 0 || from >= until || until > getNameCount()) {
-            throw new IllegalArgumentException("names [" + from + ", " + until + ") of " + this);
+            throw new IllegalArgumentException(
+                    "invalid subpath [" + from + ", " + until + ") of " + this);
         }
         return names.isEmpty() ? this : with(false, names.subList(from, until));
     }
@@ -159,7 +160,8 @@ final class SimulatedPath implements Path {
     public SimulatedPath relativize(Path other) {
         SimulatedPath path = of(other);
         if (path.absolute != absolute) {
-            throw new IllegalArgumentException(this + " and " + other + ": one is relative");
+            throw new IllegalArgumentException(
+                    this + " and " + other + " must both be absolute or both be relative");
         }
         int common = 0;
         while (common < Math.min(names.size(), path.names.size())
@@ -174,12 +176,13 @@ final class SimulatedPath implements Path {
     @Override
     public URI toUri() {
         try {
-            // A bare number would first be tried as an IP address, at the price of an exception.
+            // URI would first try to parse a bare number as an IP address, which costs an
+            // exception.
             String authority = "disk" + fileSystem.id();
             String path = toAbsolutePath().toString();
             return new URI(SimulatedProvider.SCHEME, authority, path, null, null);
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("path " + this, e);
+            throw new IllegalStateException("cannot create a URI for path " + this, e);
         }
     }
 
@@ -200,7 +203,7 @@ final class SimulatedPath implements Path {
     @Override
     public WatchKey register(
             WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
-        throw new UnsupportedOperationException("no watching");
+        throw new UnsupportedOperationException("a simulated disk does not support watch services");
     }
 
     @Override

@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The file operations of every simulated disk; the path says which. Thread: safe. */
+/**
+ * Implements the file operations of all simulated disks. Each path identifies its disk.
+ * Thread-safe.
+ */
 final class SimulatedProvider extends FileSystemProvider {
     static final String SCHEME = "simulated-disk";
     static final SimulatedProvider INSTANCE = new SimulatedProvider();
@@ -48,17 +51,20 @@ final class SimulatedProvider extends FileSystemProvider {
 
     @Override
     public FileSystem newFileSystem(URI uri, Map<String, ?> environment) {
-        throw new UnsupportedOperationException("a simulated disk is made by its constructor");
+        throw new UnsupportedOperationException(
+                "use the SimulatedDisk constructor to create a simulated disk");
     }
 
     @Override
     public FileSystem getFileSystem(URI uri) {
-        throw new UnsupportedOperationException("a simulated disk is not found by name: " + uri);
+        throw new UnsupportedOperationException(
+                "a simulated disk cannot be looked up by URI: " + uri);
     }
 
     @Override
     public Path getPath(URI uri) {
-        throw new UnsupportedOperationException("a simulated disk is not found by name: " + uri);
+        throw new UnsupportedOperationException(
+                "a simulated disk cannot be looked up by URI: " + uri);
     }
 
     private static void refuseAttributes(FileAttribute<?>... attributes) {
@@ -121,7 +127,7 @@ final class SimulatedProvider extends FileSystemProvider {
         return path.real().getFileName().toString();
     }
 
-    /** In no useful order, as directories of the operating system are. */
+    /** Lists the entries in an arbitrary order, as a real file system does. */
     @Override
     public DirectoryStream<Path> newDirectoryStream(
             Path path, DirectoryStream.Filter<? super Path> filter) throws IOException {
@@ -150,7 +156,7 @@ final class SimulatedProvider extends FileSystemProvider {
 
             @Override
             public void close() {
-                // the entries are a copy
+                // The entries are a copy, so there is nothing to release.
             }
         };
     }
@@ -190,7 +196,9 @@ final class SimulatedProvider extends FileSystemProvider {
         }
     }
 
-    /** Within one directory; a move that is not atomic is done as one that is. */
+    /**
+     * Renames within one directory. The rename is always atomic, even without {@code ATOMIC_MOVE}.
+     */
     @Override
     public void move(Path source, Path target, CopyOption... options) throws IOException {
         SimulatedPath from = SimulatedPath.of(source);
@@ -213,7 +221,9 @@ final class SimulatedProvider extends FileSystemProvider {
             }
             if (to.disk() != disk || disk.parent(from) != disk.parent(to)) {
                 throw new AtomicMoveNotSupportedException(
-                        source.toString(), target.toString(), "between directories");
+                        source.toString(),
+                        target.toString(),
+                        "a simulated disk cannot move files between directories");
             }
             disk.requireWritable(source);
             requireEmpty(replaced, target);
@@ -354,18 +364,20 @@ final class SimulatedProvider extends FileSystemProvider {
 
                     @Override
                     public void setTimes(FileTime modified, FileTime accessed, FileTime created) {
-                        // this disk has no clock
+                        // The simulated disk does not store timestamps.
                     }
                 });
     }
 
     @Override
     public Map<String, Object> readAttributes(Path path, String names, LinkOption... options) {
-        throw new UnsupportedOperationException("attributes by name: " + names);
+        throw new UnsupportedOperationException(
+                "reading attributes by name is not supported: " + names);
     }
 
     @Override
     public void setAttribute(Path path, String name, Object value, LinkOption... options) {
-        throw new UnsupportedOperationException("attributes by name: " + name);
+        throw new UnsupportedOperationException(
+                "setting attributes by name is not supported: " + name);
     }
 }

@@ -5,7 +5,7 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
 
-/** The room of a disk. Thread: safe. */
+/** The {@link FileStore} of a simulated disk, which reports its free space. Thread-safe. */
 final class SimulatedStore extends FileStore {
     private final SimulatedDisk disk;
 

@@ -1,8 +1,8 @@
 /**
- * A disk that forgets: a {@code java.nio.file} file system in memory that loses power, fails, fills
- * up or turns read-only at a chosen step.
+ * An in-memory {@code java.nio.file} file system for fault injection. It can lose power, fail, fill
+ * up or become read-only at a chosen step.
  *
- * <p>Start with {@link org.pdtoolkit.storage.tck.disk.SimulatedDisk}; everything else is reached
- * through the paths it hands out. May import the JDK only.
+ * <p>Start with {@link org.pdtoolkit.storage.tck.disk.SimulatedDisk}; all other classes are reached
+ * through its paths. This package may import only the JDK and {@code org.pdtoolkit.bytes}.
  */
 package org.pdtoolkit.storage.tck.disk;

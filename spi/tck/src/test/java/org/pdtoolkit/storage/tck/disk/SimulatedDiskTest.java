@@ -24,7 +24,9 @@ import org.junit.jupiter.api.function.Executable;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.PowerLoss;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** What a loss of power leaves, and how errors look. */
+/**
+ * Tests which data survives a simulated power loss, and which exceptions injected faults produce.
+ */
 class SimulatedDiskTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Path file = disk.path("/file");

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The same little programs on a simulated disk and on a real directory see the same. */
+/**
+ * Runs the same scenarios on a simulated disk and in a real directory, and compares the results.
+ */
 class SimulatedFileSystemTest {
     @TempDir Path temporary;
 
@@ -36,7 +38,7 @@ class SimulatedFileSystemTest {
         Object run() throws Exception;
     }
 
-    /** What a program saw, with the name of its directory left out. */
+    /** Records the results of a scenario, with the directory name removed. */
     private static final class Notes {
         private final List<String> lines = new ArrayList<>();
         private final String home;
@@ -62,7 +64,7 @@ class SimulatedFileSystemTest {
         void run(Path home, Notes notes) throws IOException;
     }
 
-    /** Each is run on both. */
+    /** The scenarios, each of which runs on both file systems. */
     enum Scenario {
         NAMES(SimulatedFileSystemTest::names),
         PATHS(SimulatedFileSystemTest::paths),

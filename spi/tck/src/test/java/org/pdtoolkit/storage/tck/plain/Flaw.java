@@ -1,6 +1,6 @@
 package org.pdtoolkit.storage.tck.plain;
 
-/** A broken promise that can be planted in this backend, with the rule that must find it. */
+/** A bug that can be injected into this backend, with the rule whose tests must detect it. */
 public enum Flaw {
     NONE(""),
 
@@ -70,7 +70,7 @@ public enum Flaw {
         this.rule = rule;
     }
 
-    /** The rule among whose tests one must fail. */
+    /** Returns the ID of the rule for which at least one test must fail. */
     public String rule() {
         return rule;
     }

@@ -20,10 +20,11 @@ import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Files that are replaced as a whole: content and its CRC-32C in a temporary file, force, rename,
- * force of the directory. A crash leaves the old content or the new one.
+ * Replaces whole files atomically: writes the content and its CRC-32C to a temporary file, syncs
+ * it, renames it, and syncs the directory. A crash leaves either the old or the new content.
  *
- * <p>Errors of every method: FULL (nothing changed), FAILED (and the fuse is blown), CORRUPT.
+ * <p>Every method can throw {@code StorageException.Full} (nothing changed), {@code Failed}
+ * (recorded in the fuse) or {@code Corrupt}.
  */
 final class PlainFiles {
     private static final int CRC_BYTES = 4;
@@ -42,7 +43,7 @@ final class PlainFiles {
         return flaw;
     }
 
-    /** Fills a {@link DataOutputStream} in memory. */
+    /** Writes content to an in-memory {@link DataOutputStream}. */
     interface Encoder {
         void to(DataOutputStream out) throws IOException;
     }
@@ -63,8 +64,8 @@ final class PlainFiles {
     }
 
     /**
-     * After a crash: what it left unfinished is deleted, and the names that are seen are made
-     * durable, since the process before this one may have been killed before it did.
+     * Deletes temporary files left by a crash and syncs the directory, because the previous process
+     * may have been killed before it did so.
      */
     void recover() {
         run(
@@ -81,7 +82,7 @@ final class PlainFiles {
                 });
     }
 
-    /** Names with this ending. */
+    /** Returns the names of the files with this suffix. */
     List<String> list(String suffix) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(entry -> entry.getFileName().toString())
@@ -96,7 +97,7 @@ final class PlainFiles {
         }
     }
 
-    /** Content of a file, or {@code null} when there is none. */
+    /** Returns the content of a file, or {@code null} if it does not exist. */
     byte[] read(String name) {
         Path file = directory.resolve(name);
         byte[] bytes;
@@ -116,7 +117,7 @@ final class PlainFiles {
                         && !(flaw == Flaw.SNAPSHOT_DAMAGE_HANDED_OUT
                                 && name.endsWith(PlainSnapshots.SUFFIX));
         if (length < 0 || checked && ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
-            throw Fuse.corrupt(file, 0, "another checksum", "that of the content");
+            throw Fuse.corrupt(file, 0, "a wrong checksum", "the checksum of the content");
         }
         return Bytes.copyOf(bytes, 0, length).toArray();
     }
@@ -127,7 +128,7 @@ final class PlainFiles {
         return (int) crc.getValue();
     }
 
-    /** Replaces the content of a file; durable on return. */
+    /** Durably replaces the content of a file. */
     void write(String name, byte[] content) {
         Path file = directory.resolve(name);
         ByteBuffer bytes = ByteBuffer.allocate(content.length + CRC_BYTES);
@@ -186,7 +187,7 @@ final class PlainFiles {
         }
     }
 
-    /** Deletes files in this order, durably. */
+    /** Durably deletes the files in the given order. */
     void delete(List<String> names) {
         run(
                 "deleting",

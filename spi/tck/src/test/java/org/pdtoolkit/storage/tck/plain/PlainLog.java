@@ -10,11 +10,14 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.support.Fuse;
 
-/** The log in one file: every change makes a new content, writes it, and only then shows it. */
+/** Stores the log in one file. Each change rewrites the whole file before it becomes visible. */
 final class PlainLog implements LogStore {
     private static final String FILE = "log";
 
-    /** {@code metadata} is {@code null} in a new log; {@code garbage} belongs to a flaw. */
+    /**
+     * The whole log. {@code metadata} is {@code null} in a new log; only an injected bug uses
+     * {@code garbage}.
+     */
     private record Content(
             Bytes metadata,
             HardState hard,
@@ -111,7 +114,7 @@ final class PlainLog implements LogStore {
                 now = new Content(Bytes.EMPTY, HardState.EMPTY, 0, 0, List.of(), 0);
                 return;
             }
-            throw new IllegalStateException("log is not initialised");
+            throw new IllegalStateException("log is not initialized; call initialize first");
         }
     }
 
@@ -125,7 +128,7 @@ final class PlainLog implements LogStore {
     public void initialize(Bytes metadata) {
         fuse.check();
         if (now.metadata() != null && flaw != Flaw.METADATA_REWRITABLE) {
-            throw new IllegalStateException("log is already initialised");
+            throw new IllegalStateException("log is already initialized");
         }
         change(
                 new Content(

@@ -8,7 +8,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
 
-/** Region metadata: what every backend with files can use, and the flaws around it. */
+/** Wraps the shared {@code RegionFiles} store and adds the injectable bugs. */
 final class PlainRegions implements RegionStore, AutoCloseable {
     private static final long ALLOWANCE = 4096;
 

@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.support.Fuse;
 
-/** A file each, named by its index; first the term, then the content. Held in memory meanwhile. */
+/**
+ * Stores each snapshot in a file named after its index, with the term followed by the content. A
+ * snapshot is buffered in memory until it is published.
+ */
 final class PlainSnapshots implements SnapshotStore {
     static final String SUFFIX = ".snap";
 
@@ -71,7 +74,7 @@ final class PlainSnapshots implements SnapshotStore {
         return new ByteArrayInputStream(content, Long.BYTES, content.length - Long.BYTES);
     }
 
-    /** The oldest first: a crash in between must not let an older one become the latest. */
+    /** Deletes the oldest first, so that a crash cannot make an older snapshot the latest. */
     @Override
     public synchronized void retain(int count) {
         fuse.check();
@@ -104,7 +107,7 @@ final class PlainSnapshots implements SnapshotStore {
             synchronized (PlainSnapshots.this) {
                 fuse.check();
                 if (writing != this) {
-                    throw new IllegalStateException("snapshot is published or discarded");
+                    throw new IllegalStateException("snapshot is already published or discarded");
                 }
                 files.write(name(index), content.toByteArray());
                 writing = null;

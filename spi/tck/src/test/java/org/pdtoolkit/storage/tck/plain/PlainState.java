@@ -13,7 +13,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.support.Fuse;
 
-/** The applied state in memory; one file has it as of the last sync or replace. */
+/** Keeps the applied state in memory, and writes it to one file on each sync or replace. */
 final class PlainState implements OrderedStore {
     private static final String FILE = "state";
 
@@ -34,7 +34,7 @@ final class PlainState implements OrderedStore {
         bytes = content == null ? 0 : content.length;
     }
 
-    /** Maps of their own with the content of {@code source}. */
+    /** Returns a copy of the maps of {@code source}. */
     private static Map<Space, TreeMap<Bytes, Bytes>> spaces(Image source) {
         Map<Space, TreeMap<Bytes, Bytes>> spaces = new EnumMap<>(Space.class);
         for (Space space : Space.values()) {
@@ -43,7 +43,7 @@ final class PlainState implements OrderedStore {
         return spaces;
     }
 
-    /** One state; never changed once others can see it. */
+    /** A version of the state, immutable once it is published. */
     private record Image(Map<Space, TreeMap<Bytes, Bytes>> spaces, AppliedState applied, Flaw flaw)
             implements View {
         TreeMap<Bytes, Bytes> of(Space space) {
@@ -93,7 +93,7 @@ final class PlainState implements OrderedStore {
 
         @Override
         public void close() {
-            // holds nothing but memory
+            // A view holds only heap memory, so there is nothing to release.
         }
 
         byte[] encode() {
@@ -219,7 +219,7 @@ final class PlainState implements OrderedStore {
         return new Usage(bytes, bytes);
     }
 
-    /** The file never holds more than the pairs: nothing to do. */
+    /** Does nothing, because the file holds only live pairs. */
     @Override
     public boolean reclaim(long bytes) {
         fuse.check();

@@ -14,13 +14,13 @@ import org.pdtoolkit.storage.support.DataDirectory;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * One open directory.
+ * An open data directory of the example backend.
  *
  * <pre>
  * LOCK, FORMAT   see {@link DataDirectory}
- * log            Raft log and hard state, all of it
- * state          applied state, all of it
- * N.snap         snapshot of index N, 16 hex digits
+ * log            the whole Raft log and the hard state
+ * state          the whole applied state
+ * N.snap         the snapshot at index N, 16 hex digits
  * regions/       region metadata
  * </pre>
  */
@@ -103,7 +103,7 @@ final class PlainStorage implements Storage {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("a lock throws nothing else", e);
+            throw new IllegalStateException("unexpected error while locking", e);
         }
     }
 
@@ -127,7 +127,10 @@ final class PlainStorage implements Storage {
         return flaw == Flaw.REGIONS_PROMISED_AND_NOT_KEPT ? RegionStore.NONE : regions;
     }
 
-    /** Also FULL, still open, when what is committed finds no room. */
+    /**
+     * Syncs and closes the storage. If the disk is full, throws {@code StorageException.Full} and
+     * stays open.
+     */
     @Override
     public void close() {
         if (closed) {

@@ -12,14 +12,17 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** The backend {@code plain}. Thread: safe. */
+/** The example backend {@code plain}. Thread-safe. */
 public final class PlainStorageProvider implements StorageProvider {
-    /** What a lock would hold, for the flaws that do without one. */
+    /** The open directories, tracked for the injected bugs that skip the file lock. */
     final Set<Path> held = new HashSet<>();
 
     private final Flaw flaw;
 
-    /** For {@link java.util.ServiceLoader} and for the kit's processes. */
+    /**
+     * Creates a provider without injected bugs. Called by {@link java.util.ServiceLoader} and the
+     * kit's child processes.
+     */
     public PlainStorageProvider() {
         this(Flaw.NONE);
     }

@@ -1,9 +1,9 @@
 /**
- * The smallest backend with files that passes the kit: a worked example for authors of backends,
- * and the ground in which {@link org.pdtoolkit.storage.tck.plain.Flaw}s are planted to prove the
- * kit. It writes the whole content anew on every change, so it is no backend to run a node on.
+ * A minimal file-based backend that passes the kit. It is an example for backend authors, and the
+ * target into which {@link org.pdtoolkit.storage.tck.plain.Flaw}s are injected to test the kit. It
+ * rewrites whole files on every change, so it is not suitable for running a node.
  *
- * <p>Start with {@link org.pdtoolkit.storage.tck.plain.PlainStorageProvider}, then {@code
- * PlainFiles}, where all of durability is. Read past the lines that ask for a flaw.
+ * <p>Start with {@link org.pdtoolkit.storage.tck.plain.PlainStorageProvider}, then read {@code
+ * PlainFiles}, which implements all durability. Ignore the lines that check for a flaw.
  */
 package org.pdtoolkit.storage.tck.plain;
