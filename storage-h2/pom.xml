@@ -13,7 +13,7 @@
 
   <artifactId>storage-h2</artifactId>
   <name>storage-h2</name>
-  <description>Storage backend on the MVStore of H2.</description>
+  <description>Storage backend based on H2's MVStore.</description>
 
   <properties>
     <test.jvm.arguments>${test.jvm.computing}</test.jvm.arguments>

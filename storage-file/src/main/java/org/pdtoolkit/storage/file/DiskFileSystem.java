@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * The file system of the path that is given: the real one, or the kit's.
+ * Implements {@link FileSystemOps} on the file system of each given path, which is either the real
+ * one or the compatibility kit's simulated disk.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 final class DiskFileSystem implements FileSystemOps {
     @Override

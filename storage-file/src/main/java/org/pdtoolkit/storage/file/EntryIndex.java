@@ -4,9 +4,10 @@ import java.util.Arrays;
 import org.pdtoolkit.storage.LogRecord;
 
 /**
- * Where each entry of the log stands, and the data of the newest ones.
+ * An in-memory index of the term and file position of each log entry, with a cache of the newest
+ * entries.
  *
- * <p>Cost: 28 bytes an entry, plus at most the bound of the cache. Thread: the log's owner.
+ * <p>Uses 28 bytes per entry plus the bounded cache. Confined to the log's owner thread.
  */
 final class EntryIndex {
     private static final int RECORD_OVERHEAD = 64;
@@ -44,7 +45,7 @@ final class EntryIndex {
         return terms[slot(index)];
     }
 
-    /** Ordinal of the segment file that holds the entry. */
+    /** Returns the number of the segment file that holds the entry. */
     int segment(long index) {
         return segments[slot(index)];
     }
@@ -57,7 +58,7 @@ final class EntryIndex {
         return lengths[slot(index)];
     }
 
-    /** The entry if it is in memory, else {@code null}. */
+    /** Returns the entry if it is cached, otherwise {@code null}. */
     LogRecord cached(long index) {
         return cached[slot(index)];
     }
@@ -65,12 +66,12 @@ final class EntryIndex {
     private int slot(long index) {
         if (index < first || index > last()) {
             throw new IndexOutOfBoundsException(
-                    "index " + index + " outside of [" + first + ", " + last() + "]");
+                    "index " + index + " is outside [" + first + ", " + last() + "]");
         }
         return head + (int) (index - first);
     }
 
-    /** Adds the entry behind the last one. */
+    /** Appends an entry after the last one. */
     void add(LogRecord entry, int segment, long offset) {
         if (head + size == terms.length) {
             moveInto(size > terms.length / 2 ? terms.length * 2 : terms.length);
@@ -107,7 +108,7 @@ final class EntryIndex {
         }
     }
 
-    /** Forgets the entries from {@code index} on. */
+    /** Removes the entries at and after {@code index}. */
     void truncateFrom(long index) {
         while (size > 0 && last() >= index) {
             evict(head + size - 1);
@@ -116,7 +117,7 @@ final class EntryIndex {
         cachedFrom = Math.min(cachedFrom, last() + 1);
     }
 
-    /** Forgets the entries up to and including {@code index}. */
+    /** Removes the entries up to and including {@code index}. */
     void dropThrough(long index) {
         while (size > 0 && first <= index) {
             evict(head);
@@ -130,7 +131,7 @@ final class EntryIndex {
         }
     }
 
-    /** Starts over, empty, at {@code newFirst}. */
+    /** Removes all entries. The next entry added has index {@code newFirst}. */
     void restart(long newFirst) {
         truncateFrom(first);
         head = 0;

@@ -8,7 +8,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The first 48 bytes of every file of this backend, big endian.
+ * The first 48 bytes of every log, state and snapshot file, big endian.
  *
  * <pre>
  *  0        8          12     16        24      32               40      44       48
@@ -18,21 +18,21 @@ import org.pdtoolkit.storage.support.Fuse;
  *  +--------+----------+------+---------+-------+----------------+-------+--------+
  * </pre>
  *
- * The crc covers bytes 0..43. The header is forced before the file gets its final name, so a crash
- * never tears it.
+ * <p>The CRC covers bytes 0..43. The header is synced before the file is renamed to its final name,
+ * so a crash never tears it.
  *
- * @param kind what the file holds
- * @param number segment, generation or snapshot index: equals the one in the file name
- * @param salt random; enters the checksum of every frame, so that bytes of another file that ended
- *     up here (or inside a value) are never taken for a frame
- * @param firstSequence sequence of the first frame; the term in a snapshot
- * @param chain checksum of the last frame of the previous file, 0 for none
+ * @param kind the file type
+ * @param number segment number, generation or snapshot index; must match the file name
+ * @param salt a random value included in every frame checksum, so that bytes from another file or
+ *     inside a stored value are never mistaken for a frame
+ * @param firstSequence sequence number of the first frame; in a snapshot, the term
+ * @param chain checksum of the last frame of the previous file, or 0 if there is none
  */
 record FileHeader(Kind kind, long number, long salt, long firstSequence, int chain) {
     static final int BYTES = 48;
     static final int VERSION = 1;
 
-    /** What a file holds, by its first eight bytes. */
+    /** The file type, identified by the magic number in the first eight bytes. */
     enum Kind {
         LOG(0x5044_544b_4c4f_470aL), // "PDTKLOG\n"
         STATE(0x5044_544b_5354_410aL), // "PDTKSTA\n"
@@ -52,7 +52,7 @@ record FileHeader(Kind kind, long number, long salt, long firstSequence, int cha
         return out.putInt(crc(out)).flip();
     }
 
-    /** The crc of the first 44 bytes: where the chain of a file starts. */
+    /** Returns the header's CRC, which is the first value of the file's checksum chain. */
     int chainStart() {
         return encode().getInt(BYTES - 4);
     }
@@ -63,7 +63,7 @@ record FileHeader(Kind kind, long number, long salt, long firstSequence, int cha
         return (int) crc.getValue();
     }
 
-    /** Reads and checks the header of a file whose name says {@code number}. */
+    /** Reads and validates the header. {@code number} is the number in the file name. */
     static FileHeader read(FileSystemOps.Handle handle, Path file, Kind kind, long number)
             throws IOException {
         ByteBuffer in = ByteBuffer.allocate(BYTES);
@@ -72,7 +72,7 @@ record FileHeader(Kind kind, long number, long salt, long firstSequence, int cha
             throw Fuse.corrupt(file, 0, n + " bytes", "a header of " + BYTES + " bytes");
         }
         if (in.getLong(0) != kind.magic) {
-            throw Fuse.corrupt(file, 0, hex(in.getLong(0)), "the mark " + hex(kind.magic));
+            throw Fuse.corrupt(file, 0, hex(in.getLong(0)), "magic number " + hex(kind.magic));
         }
         int crc = in.getInt(BYTES - 4);
         if (crc != crc(in)) {
@@ -84,12 +84,13 @@ record FileHeader(Kind kind, long number, long salt, long firstSequence, int cha
                     file
                             + ": written in format version "
                             + Integer.toUnsignedString(version)
-                            + ", this program reads version "
+                            + ", but this program reads only version "
                             + VERSION
-                            + ". Start the program version that wrote it");
+                            + ". Use the release that wrote the file");
         }
         if (in.getLong(16) != number) {
-            throw Fuse.corrupt(file, 16, "number " + in.getLong(16), "the file name's " + number);
+            throw Fuse.corrupt(
+                    file, 16, "number " + in.getLong(16), "the number in the file name, " + number);
         }
         return new FileHeader(kind, number, in.getLong(24), in.getLong(32), in.getInt(40));
     }

@@ -14,20 +14,20 @@ import org.pdtoolkit.storage.support.Contract;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The Raft log in segment files {@code log/<number, 16 hex digits>.log}.
+ * Stores the Raft log in segment files named {@code log/<number, 16 hex digits>.log}.
  *
  * <pre>
  * 000…001.log   | header 48 | state frame | append frame | append frame | … | zeros |
  * 000…002.log   | header 48 | state frame | append frame | compact frame | zeros …  |
  * </pre>
  *
- * <p>See {@link FileHeader}, {@link Frame} and {@link LogBody} for the bytes. Each append is one
- * write and one force into space that already exists as zeros. A segment is made under a temporary
- * name, forced, renamed, and its directory forced, so every published segment but the last is
- * complete. Compaction writes its mark and deletes whole files; a reset is a new segment whose
- * state frame says that the log starts over there.
+ * <p>See {@link FileHeader}, {@link Frame} and {@link LogBody} for the format. Each append is one
+ * write into preallocated, zero-filled space, followed by one fsync. A new segment is written under
+ * a temporary name, synced and renamed, and then its directory is synced, so every segment except
+ * the last is complete. Compaction appends a compact frame and deletes whole segments. A reset
+ * creates a new segment whose state frame discards the earlier log.
  *
- * <p>Thread: one owner.
+ * <p>Not thread-safe: a single owner thread makes all calls.
  */
 final class FileLogStore implements LogStore {
     private final LogSegments segments;
@@ -68,10 +68,10 @@ final class FileLogStore implements LogStore {
     public void initialize(Bytes newMetadata) {
         fuse.check();
         if (metadata != null) {
-            throw new IllegalStateException("log is already initialised");
+            throw new IllegalStateException("log is already initialized");
         }
         if (newMetadata == null) {
-            throw new IllegalArgumentException("metadata is missing");
+            throw new IllegalArgumentException("log metadata must not be null");
         }
         start(new LogBody.State(true, HardState.EMPTY, 0, 0, 0, newMetadata));
         metadata = newMetadata;
@@ -175,7 +175,7 @@ final class FileLogStore implements LogStore {
     public void reset(long newBase, long newBaseTerm, HardState state) {
         requireInitialised();
         if (newBase < 0) {
-            throw new IllegalArgumentException("base index " + newBase);
+            throw new IllegalArgumentException("base index must not be negative: " + newBase);
         }
         start(new LogBody.State(true, state, newBase, newBaseTerm, newBase, metadata));
         index.restart(newBase + 1);
@@ -189,7 +189,7 @@ final class FileLogStore implements LogStore {
         void fill(ByteBuffer body);
     }
 
-    /** One frame: one write, one force. */
+    /** Appends one frame with one write and one fsync. */
     private void write(long bytes, Filler filler) {
         FrameFile active = segments.active();
         try {
@@ -221,7 +221,10 @@ final class FileLogStore implements LogStore {
         }
     }
 
-    /** Segments below hold no live entry; those between may hold none either but keep the chain. */
+    /**
+     * Returns the number of the first segment that holds a live entry. Later segments are kept even
+     * without live entries, to preserve the checksum chain.
+     */
     private int firstNeededSegment() {
         int needed = Integer.MAX_VALUE;
         if (index.last() > baseIndex) {
@@ -233,11 +236,11 @@ final class FileLogStore implements LogStore {
     private void requireInitialised() {
         fuse.check();
         if (metadata == null) {
-            throw new IllegalStateException("log is not initialised");
+            throw new IllegalStateException("log is not initialized; call initialize first");
         }
     }
 
-    /** Closes the files; the log is durable at any time. */
+    /** Closes the files. No sync is needed, because every write has already been synced. */
     void close() throws IOException {
         segments.close();
     }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Names of numbered files: fixed width hex, so that their order is that of the numbers. */
+/**
+ * Formats and parses the names of numbered files. Names are fixed-width hexadecimal, so they sort
+ * in numeric order.
+ */
 final class FileNames {
     private static final String TEMPORARY = ".tmp";
 
@@ -15,12 +18,12 @@ final class FileNames {
         return "0".repeat(digits - hex.length()) + hex;
     }
 
-    /** The name a file has until it is complete. */
+    /** Returns the temporary name that a file has until it is complete. */
     static Path temporary(Path path) {
         return path.resolveSibling(path.getFileName() + TEMPORARY);
     }
 
-    /** Removes what a crash left half made. */
+    /** Deletes the temporary files left by a crash. */
     static void deleteLeftovers(FileSystemOps fs, Path directory) throws IOException {
         for (String name : fs.list(directory)) {
             if (name.endsWith(TEMPORARY)) {
@@ -29,7 +32,9 @@ final class FileNames {
         }
     }
 
-    /** Numbers of the files with the suffix, ascending; other files are left alone. */
+    /**
+     * Returns the numbers of the files with the suffix, in ascending order. Ignores other files.
+     */
     static List<Long> numbers(FileSystemOps fs, Path directory, String suffix, int digits)
             throws IOException {
         return fs.list(directory).stream()

@@ -6,11 +6,11 @@ import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.support.NumberOption;
 
 /**
- * Configuration of this backend.
+ * The options of the file backend.
  *
- * @param segmentBytes size at which a log segment is followed by a new one
- * @param logCacheBytes bound of the newest entries kept in memory
- * @param rewriteBytes garbage below this never makes the state file be rewritten
+ * @param segmentBytes segment size at which a new log segment is started
+ * @param logCacheBytes maximum size of the cache of recent log entries
+ * @param rewriteBytes minimum amount of garbage before the state file is rewritten
  */
 record FileOptions(long segmentBytes, long logCacheBytes, long rewriteBytes) {
     private static final int ALLOCATION_UNIT_MAX = 1 << 20;
@@ -23,23 +23,24 @@ record FileOptions(long segmentBytes, long logCacheBytes, long rewriteBytes) {
                             64L << 20,
                             1L << 10,
                             1L << 30,
-                            "Size in bytes at which a log segment is closed"),
+                            "Size in bytes at which a new log segment is started"),
                     new NumberOption(
                             "log-cache-bytes",
                             8L << 20,
                             0,
                             1L << 30,
-                            "Bytes of the newest log entries kept in memory"),
+                            "Size in bytes of the cache of recent log entries"),
                     new NumberOption(
                             "rewrite-bytes",
                             16L << 20,
                             1L << 10,
                             1L << 40,
-                            "Garbage in bytes below which state and regions are not rewritten"));
+                            "Minimum bytes of garbage before state and region files"
+                                    + " are rewritten"));
 
     static final List<StorageOption> ALL = NUMBERS.stream().map(NumberOption::declared).toList();
 
-    /** Bytes of zeros written ahead of the log. */
+    /** Returns the number of zero bytes to preallocate at a time at the end of the log. */
     int allocationUnit() {
         long unit = Math.min(segmentBytes / 4, ALLOCATION_UNIT_MAX);
         return (int) Math.max(unit, ALLOCATION_UNIT_MIN);

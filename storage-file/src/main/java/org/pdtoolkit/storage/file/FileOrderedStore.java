@@ -12,31 +12,36 @@ import org.pdtoolkit.storage.support.Contract;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The applied state: a file of committed batches, {@code state/<generation, 16 hex digits>.state},
- * and every live pair in memory.
+ * Keeps all live key-value pairs in memory and appends committed batches to the file {@code
+ * state/<generation, 16 hex digits>.state}.
  *
  * <pre>
  * 000…005.state | header 48 | image frames … | end of image | batch | batch | batch
  * </pre>
  *
- * <p>See {@link FileHeader}, {@link Frame} and {@link StateBody} for the bytes. A commit is one
- * unforced write; {@link #sync} forces. When the bytes that no longer count exceed those that do
- * (and the option {@code rewrite-bytes}), the live pairs go into a file of the next generation, a
- * slice with each commit, which is forced and renamed before the old one is deleted; so the disk
- * holds at most about 3.5 times the live data plus {@code rewrite-bytes}. A replacement works the
- * same way, at once.
+ * <p>See {@link FileHeader}, {@link Frame} and {@link StateBody} for the format. A commit is one
+ * write without fsync; {@link #sync} does the fsync. When garbage exceeds both the live data and
+ * the option {@code rewrite-bytes}, the live pairs are rewritten to a file of the next generation,
+ * one slice per commit. The new file is synced and renamed before the old one is deleted. Disk
+ * usage is therefore at most about 3.5 times the live data plus {@code rewrite-bytes}. {@link
+ * #replace} writes a new generation in one step.
  *
- * <p>Thread: one owner; {@link #view}, {@link #applied}, {@link #durableIndex} and {@link #usage}
- * by anyone.
+ * <p>A single owner thread writes. Any thread may call {@link #view}, {@link #applied}, {@link
+ * #durableIndex} and {@link #usage}.
  */
 final class FileOrderedStore implements OrderedStore {
     private static final String SUFFIX = ".state";
     private static final int NAME_DIGITS = 16;
 
-    /** A commit carries a rewrite on by this share of {@code rewrite-bytes} (256 KiB of 16 MiB), */
+    /**
+     * Each commit advances a rewrite by at least {@code rewrite-bytes} / SLICES (256 KiB by
+     * default).
+     */
     private static final int SLICES = 64;
 
-    /** or by this many times its own bytes, so that the rewrite always catches up. */
+    /**
+     * Each commit rewrites at least this multiple of its own size, so that the rewrite keeps up.
+     */
     private static final int SLICE_FACTOR = 4;
 
     private final FileSystemOps fs;
@@ -68,7 +73,8 @@ final class FileOrderedStore implements OrderedStore {
             store.file = writeWhole(fs, store.path(1), 1, StateImage.EMPTY).publish();
             store.image = StateImage.EMPTY;
         } else {
-            // The newest was complete before it got its name, and before older ones were deleted.
+            // The newest file is complete, because it was synced before it was renamed and before
+            // older files were deleted.
             long newest = generations.get(generations.size() - 1);
             store.load(newest);
             fs.syncDirectory(directory);
@@ -94,7 +100,7 @@ final class FileOrderedStore implements OrderedStore {
             FrameScanner.Tail tail = new FrameScanner(handle, path, header).scan(loader::frame);
             if (!loader.imageComplete) {
                 throw Fuse.corrupt(
-                        path, tail.offset(), "an unreadable frame", "the rest of the image");
+                        path, tail.offset(), "an unreadable frame", "the rest of the state image");
             }
             file = FrameFile.resume(handle, path, header, tail, 0);
             image = loader.editor.done();
@@ -129,7 +135,8 @@ final class FileOrderedStore implements OrderedStore {
             for (int i = 0; i < count; i++) {
                 Batch.Write write = StateBody.getWrite(body);
                 if (write == null) {
-                    throw Fuse.corrupt(path, offset, "a key space without a name", "a known one");
+                    throw Fuse.corrupt(
+                            path, offset, "an unknown key space ID", "a known key space ID");
                 }
                 editor.write(write);
             }
@@ -183,7 +190,10 @@ final class FileOrderedStore implements OrderedStore {
         fileBytes = file.size() + (rewrite == null ? 0 : rewrite.size());
     }
 
-    /** Starts a rewrite when it pays, and carries one on in proportion to what is committed. */
+    /**
+     * Starts a rewrite if there is enough garbage, and advances it in proportion to the commit
+     * size.
+     */
     private void rewriteSlice(Batch batch, AppliedState applied, long frameBytes) {
         long live = image.liveBytes();
         long garbage = file.size() - live;
@@ -199,7 +209,8 @@ final class FileOrderedStore implements OrderedStore {
             long slice = Math.max(rewriteBytes / SLICES, frameBytes * SLICE_FACTOR);
             carryOn(slice);
         } catch (FileSystemOps.NoSpaceException e) {
-            // The batch is in the old file; with a little more garbage the rewrite is tried again.
+            // The batch is already in the old file. Retry the rewrite after some more garbage has
+            // accumulated.
             retryAbove = garbage + rewriteBytes / SLICES;
             abandonRewrite();
         } catch (IOException e) {
@@ -214,7 +225,7 @@ final class FileOrderedStore implements OrderedStore {
         }
     }
 
-    /** A rewrite whether it pays or not. */
+    /** Starts or advances a rewrite regardless of the amount of garbage. */
     @Override
     public boolean reclaim(long bytes) {
         fuse.check();
@@ -297,7 +308,7 @@ final class FileOrderedStore implements OrderedStore {
         return whole;
     }
 
-    /** Makes the finished file the current one, durably. */
+    /** Durably replaces the current state file with the finished rewrite. */
     private void switchTo(StateRewrite finished, StateImage next) throws IOException {
         FrameFile old = file;
         file = finished.publish();
@@ -319,7 +330,10 @@ final class FileOrderedStore implements OrderedStore {
         return true;
     }
 
-    /** Forces what is committed, unless a failure says that a force means nothing any more. */
+    /**
+     * Syncs committed data and closes the file. Skips the sync after a failure, when fsync can no
+     * longer be trusted.
+     */
     void close() throws IOException {
         try {
             if (!fuse.blown()) {

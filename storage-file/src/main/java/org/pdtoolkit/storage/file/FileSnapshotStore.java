@@ -13,10 +13,10 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Snapshots in files {@code snap/<index>-<term>.snap}, both 16 hex digits, laid out as {@link
- * SnapshotFormat} says. A file gets this name when it is complete and forced.
+ * Stores snapshots in {@link SnapshotFormat} as {@code snap/<index>-<term>.snap}, with 16 hex
+ * digits for each number. A file is renamed to this name once it is complete and synced.
  *
- * <p>Thread: any; one writer at a time.
+ * <p>Thread-safe, but only one writer may be open at a time.
  */
 final class FileSnapshotStore implements SnapshotStore {
     private static final String SUFFIX = ".snap";
@@ -38,7 +38,8 @@ final class FileSnapshotStore implements SnapshotStore {
     static FileSnapshotStore open(FileSystemOps fs, Path directory, Fuse fuse) throws IOException {
         fs.createDirectories(directory);
         FileNames.deleteLeftovers(fs, directory);
-        // A snapshot whose name had not been forced when the process died is visible: keep it so.
+        // The previous process may have died between renaming a snapshot and syncing the directory.
+        // That snapshot is visible now, so make it durable.
         fs.syncDirectory(directory);
         return new FileSnapshotStore(fs, directory, fuse);
     }
@@ -79,7 +80,9 @@ final class FileSnapshotStore implements SnapshotStore {
         return ids;
     }
 
-    /** From the size of the file alone; a file that was cut short is found when it is read. */
+    /**
+     * Computes the content size from the file size. Truncation is detected when the file is read.
+     */
     private long contentBytes(Path file) throws IOException {
         try (FileSystemOps.Handle handle = fs.openForRead(file)) {
             return Math.max(0, SnapshotFormat.contentBytes(handle.size()));
@@ -119,7 +122,8 @@ final class FileSnapshotStore implements SnapshotStore {
         Path path = path(id.index(), id.term());
         try {
             if (!fs.list(directory).contains(path.getFileName().toString())) {
-                throw new IllegalArgumentException("no snapshot " + id + ": it was deleted");
+                throw new IllegalArgumentException(
+                        "snapshot " + id + " does not exist; it may have been deleted");
             }
             FileSystemOps.Handle handle = fs.openForRead(path);
             boolean opened = false;
@@ -131,7 +135,7 @@ final class FileSnapshotStore implements SnapshotStore {
                             path,
                             32,
                             "term " + header.firstSequence(),
-                            "the file name's " + id.term());
+                            "the term in the file name, " + id.term());
                 }
                 InputStream content = new SnapshotFormat.Input(handle, path, header);
                 opened = true;
@@ -150,14 +154,15 @@ final class FileSnapshotStore implements SnapshotStore {
     public synchronized void retain(int count) {
         fuse.check();
         if (count < 0) {
-            throw new IllegalArgumentException("count " + count);
+            throw new IllegalArgumentException(
+                    "number of snapshots to retain must not be negative: " + count);
         }
         List<SnapshotId> all = newestFirst();
         if (all.size() <= count) {
             return;
         }
         try {
-            // The oldest first: a crash in between must not let an older one become the latest.
+            // Delete the oldest first, so that a crash cannot make an older snapshot the latest.
             for (int i = all.size() - 1; i >= count; i--) {
                 fs.delete(path(all.get(i).index(), all.get(i).term()));
             }
@@ -167,7 +172,9 @@ final class FileSnapshotStore implements SnapshotStore {
         }
     }
 
-    /** Lets go of a snapshot that is still being written; the next open deletes its file. */
+    /**
+     * Closes an unfinished snapshot. Its temporary file is deleted when the store is next opened.
+     */
     synchronized void close() throws IOException {
         if (writing != null) {
             writing.handle.close();
@@ -206,7 +213,7 @@ final class FileSnapshotStore implements SnapshotStore {
         public SnapshotId publish() {
             fuse.check();
             if (!open) {
-                throw new IllegalStateException("snapshot is published or discarded");
+                throw new IllegalStateException("snapshot is already published or discarded");
             }
             try {
                 long bytes = output.finish();

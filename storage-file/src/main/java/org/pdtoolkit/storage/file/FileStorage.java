@@ -15,23 +15,23 @@ import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
 
 /**
- * One open data directory.
+ * An open data directory of the file backend.
  *
  * <pre>
  * LOCK, FORMAT    see {@link DataDirectory}
  * log/*.log       Raft log and hard state, see {@link FileLogStore}
  * state/*.state   applied state, see {@link FileOrderedStore}
  * snap/*.snap     snapshots, see {@link FileSnapshotStore}
- * regions/        region metadata, see {@link RegionFiles}; not there before it is written
+ * regions/        region metadata, see {@link RegionFiles}; created by the first write
  * </pre>
  *
- * Directories are readable by the owner alone (0700), files too (0600); {@code *.tmp} is what a
- * crash left unfinished and is deleted at the next start.
+ * <p>Directories have mode 0700 and files 0600. Incomplete {@code *.tmp} files left by a crash are
+ * deleted at the next start.
  */
 final class FileStorage implements Storage {
     private static final String LOG = "log";
 
-    /** Version 1 had no {@code FORMAT} file and is the same else. */
+    /** Version 1 differs from version 2 only in having no {@code FORMAT} file. */
     private static final DataDirectory.Formats FORMATS =
             new DataDirectory.Formats(
                     FileStorageProvider.NAME, List.of(directory -> {}), FileStorage::unmarked);

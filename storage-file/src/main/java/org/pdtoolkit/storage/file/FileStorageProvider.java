@@ -10,16 +10,16 @@ import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
 /**
- * The backend {@code file}: checksummed flat files, one directory a node.
+ * The {@code file} backend, which stores a node's data in checksummed flat files in one directory.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class FileStorageProvider implements StorageProvider {
     static final String NAME = "file";
 
     private final FileSystemOps fs;
 
-    /** For {@link java.util.ServiceLoader}: the real file system. */
+    /** Creates a provider on the real file system. Called by {@link java.util.ServiceLoader}. */
     public FileStorageProvider() {
         this(new DiskFileSystem());
     }

@@ -6,12 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Every file operation of this backend. What is not forced here may be lost or torn by a crash.
+ * The file operations that this backend uses. A crash may lose or tear any write that has not been
+ * synced.
  *
- * <p>Thread: as the implementation of the file system; each {@link Handle} by one thread at a time.
+ * <p>Thread safety depends on the underlying file system. Each {@link Handle} must be used by one
+ * thread at a time.
  */
 interface FileSystemOps {
-    /** The file system refused bytes for lack of room; what was written before it is unknown. */
+    /**
+     * A write failed because the disk is full. An unknown part of the data may have been written.
+     */
     final class NoSpaceException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -20,9 +24,12 @@ interface FileSystemOps {
         }
     }
 
-    /** An open file with positioned access. */
+    /** An open file with positional reads and writes. */
     interface Handle extends AutoCloseable {
-        /** Fills {@code target} from {@code position}; returns fewer bytes only at the end. */
+        /**
+         * Fills {@code target} starting at file offset {@code position} and returns the number of
+         * bytes read. A short read happens only at the end of the file.
+         */
         int read(ByteBuffer target, long position) throws IOException;
 
         /** Writes all remaining bytes. */
@@ -32,30 +39,30 @@ interface FileSystemOps {
 
         void truncate(long size) throws IOException;
 
-        /** Blocks until content and size are on stable media (fdatasync). */
+        /** Blocks until the content and size are on stable storage (fdatasync). */
         void force() throws IOException;
 
         @Override
         void close() throws IOException;
     }
 
-    /** Creates the directory and its parents, readable by the owner alone, durably. */
+    /** Durably creates the directory and its parents, accessible only to the owner. */
     void createDirectories(Path directory) throws IOException;
 
-    /** File names in the directory, sorted. */
+    /** Returns the sorted names of the files in the directory. */
     List<String> list(Path directory) throws IOException;
 
-    /** Opens for reading and writing; an existing file is emptied. */
+    /** Creates or truncates a file and opens it for reading and writing. */
     Handle create(Path file) throws IOException;
 
     Handle open(Path file) throws IOException;
 
     Handle openForRead(Path file) throws IOException;
 
-    /** Atomically gives {@code from} the name {@code to}, replacing what had it. */
+    /** Atomically renames {@code from} to {@code to}, replacing any existing file. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Deletes if present. */
+    /** Deletes the file if it exists. */
     void delete(Path file) throws IOException;
 
     /** Makes creations, renames and deletions in the directory durable. */

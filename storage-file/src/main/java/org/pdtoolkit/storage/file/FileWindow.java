@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Sequential reading of a file through one buffer.
+ * A read-ahead buffer for sequential reads of a file.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class FileWindow {
     private final FileSystemOps.Handle handle;
@@ -15,7 +15,7 @@ final class FileWindow {
     private long start;
 
     /**
-     * @param chunk bytes read at once when not more are asked for
+     * @param chunk minimum number of bytes to request in each read from the file
      */
     FileWindow(FileSystemOps.Handle handle, int chunk) {
         this.handle = handle;
@@ -23,7 +23,10 @@ final class FileWindow {
         this.buffer = ByteBuffer.allocate(chunk).limit(0);
     }
 
-    /** A buffer with {@code length} bytes from {@code position} on, fewer at the end of file. */
+    /**
+     * Returns a buffer with the {@code length} bytes at {@code position}, or fewer at the end of
+     * the file.
+     */
     ByteBuffer at(long position, int length) throws IOException {
         if (position < start || position + length > start + buffer.limit()) {
             if (buffer.capacity() < length || buffer.capacity() > chunk && length <= chunk) {

@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * One write: the unit that a crash keeps whole or not at all. Shared by log segments and state
- * files; starts on an 8-byte boundary; big endian.
+ * The format of a frame, the unit of writing in log segments and state files. After a crash, a
+ * frame is recovered completely or not at all. Frames are big endian and aligned to 8 bytes.
  *
  * <pre>
  *   0        4        8          16        24      28         32           36       40
@@ -21,11 +21,13 @@ import org.pdtoolkit.bytes.Bytes;
  * </pre>
  *
  * <ul>
- *   <li>sequence grows by one with each frame, across the files of a log.
- *   <li>durable: everything before this offset of the file was forced when the frame was written.
- *   <li>chain: header crc of the frame before; a frame in the wrong place breaks the chain.
- *   <li>header crc: CRC32C of salt, the frame's offset, and bytes 0..31; so it covers the body too.
- *   <li>the two marks are never zero: where a write was torn, unwritten bytes read as zeros.
+ *   <li>sequence: increases by one with each frame, across all segments of a log.
+ *   <li>durable: the file offset up to which data had been synced when the frame was written.
+ *   <li>chain: the header CRC of the previous frame, which detects misplaced frames.
+ *   <li>header crc: CRC32C of the salt, the frame's offset and bytes 0..31, which include the body
+ *       CRC.
+ *   <li>"HEAD" and "PDFRAME.": non-zero end markers. They reveal a torn write, because unwritten
+ *       bytes read as zeros.
  * </ul>
  */
 final class Frame {
@@ -40,14 +42,14 @@ final class Frame {
 
     private Frame() {}
 
-    /** A header whose checksum is right. */
+    /** A frame header with a valid checksum. */
     record Header(int length, long sequence, long durable, int chain, int bodyCrc, int crc) {}
 
     /**
-     * Completes a frame whose body already stands at {@link #HEADER} in {@code out}; its limit is
-     * the end of the body, already padded.
+     * Writes the header and trailer of a frame. The padded body must already be in {@code out},
+     * from {@link #HEADER} to the buffer's limit.
      *
-     * @return the header crc, the chain value of the next frame
+     * @return the header CRC, which is the chain value of the next frame
      */
     static int seal(
             ByteBuffer out, long salt, long offset, long sequence, long durable, int chain) {
@@ -62,7 +64,10 @@ final class Frame {
         return crc;
     }
 
-    /** The header at {@code at}, or {@code null} when it is not one that was written there. */
+    /**
+     * Parses the header at {@code at}. Returns {@code null} unless it is valid for this salt and
+     * file offset.
+     */
     static Header header(ByteBuffer in, int at, long salt, long offset) {
         if (in.getInt(at) != MAGIC || in.getInt(at + 36) != HEAD_MARK) {
             return null;
@@ -102,7 +107,7 @@ final class Frame {
         return (length + 7) & -8;
     }
 
-    /** Reads bytes of a body. The length is checked before it is allocated. */
+    /** Reads {@code length} bytes from a frame body, validating the length before allocating. */
     static Bytes getBytes(ByteBuffer in, int length) {
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();

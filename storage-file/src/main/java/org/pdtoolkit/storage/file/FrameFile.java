@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * A file of chained frames open for appending: one write a frame, forced when the owner says so.
+ * Appends chained frames to a file, with one write per frame. The caller decides when to sync.
  *
- * <p>Thread: one owner. After an {@link IOException} other than {@link
- * FileSystemOps.NoSpaceException} nothing is known about the file; the owner blows its {@link
- * Fuse}.
+ * <p>Not thread-safe. After an {@link IOException} other than {@link
+ * FileSystemOps.NoSpaceException}, the state of the file is unknown and the caller must record the
+ * failure in its {@link Fuse}.
  */
 final class FrameFile implements AutoCloseable {
     private static final int BUFFER_START = 16 << 10;
@@ -37,11 +37,11 @@ final class FrameFile implements AutoCloseable {
     }
 
     /**
-     * A new file with its header written, nothing forced.
+     * Creates a file and writes its header, without syncing.
      *
-     * @param madeAs the name it has until the owner renames it
-     * @param allocationUnit bytes of zeros written ahead at a time, so that an append changes no
-     *     size and forcing it costs one write of the disk; 0 for a file that grows with its content
+     * @param madeAs the temporary name of the file, which the caller later renames to {@code path}
+     * @param allocationUnit number of zero bytes to preallocate at a time, so that appends do not
+     *     change the file size and an fsync costs one disk write; 0 disables preallocation
      */
     static FrameFile create(
             FileSystemOps fs, Path madeAs, Path path, FileHeader header, int allocationUnit)
@@ -61,7 +61,10 @@ final class FrameFile implements AutoCloseable {
         return file;
     }
 
-    /** Continues a scanned file behind its last good frame; a torn tail is cut, then all forced. */
+    /**
+     * Opens a scanned file for appending after its last valid frame. Truncates a torn tail and
+     * syncs the file.
+     */
     static FrameFile resume(
             FileSystemOps.Handle handle,
             Path path,
@@ -73,7 +76,7 @@ final class FrameFile implements AutoCloseable {
         if (at.torn()) {
             handle.truncate(at.offset());
         }
-        // What is readable now may be in memory only: the process before this one was killed.
+        // If the previous process was killed, the data just read may be only in the page cache.
         handle.force();
         file.tail = at.offset();
         file.allocated = Math.max(at.offset(), handle.size());
@@ -95,12 +98,12 @@ final class FrameFile implements AutoCloseable {
         return handle;
     }
 
-    /** Offset of the next frame. */
+    /** Returns the offset of the next frame. */
     long tail() {
         return tail;
     }
 
-    /** Bytes the file takes. */
+    /** Returns the file size, including preallocated space. */
     long size() {
         return Math.max(tail, allocated);
     }
@@ -113,10 +116,17 @@ final class FrameFile implements AutoCloseable {
         return chain;
     }
 
-    /** The buffer for a body of {@code length} bytes, positioned where it starts. */
+    /**
+     * Returns the buffer for a frame body of {@code length} bytes, positioned at the start of the
+     * body.
+     */
     ByteBuffer body(long length) throws IOException {
         if (length > Frame.BODY_MAX) {
-            throw new IOException("one write of " + length + " bytes, limit " + Frame.BODY_MAX);
+            throw new IOException(
+                    "a single write of "
+                            + length
+                            + " bytes exceeds the limit of "
+                            + Frame.BODY_MAX);
         }
         long needed = length + 8 + Frame.OVERHEAD;
         boolean tooLarge = buffer.capacity() > BUFFER_KEPT && needed <= BUFFER_KEPT;
@@ -129,10 +139,9 @@ final class FrameFile implements AutoCloseable {
     }
 
     /**
-     * Writes the body that was put into {@link #body} as the next frame.
+     * Appends the contents of the {@link #body} buffer as the next frame.
      *
-     * <p>Errors: {@link FileSystemOps.NoSpaceException} when there is no room; the file is then as
-     * before.
+     * @throws FileSystemOps.NoSpaceException if the disk is full; the file's frames are unchanged
      */
     void append() throws IOException {
         while (buffer.position() % 8 != 0) {
@@ -168,7 +177,7 @@ final class FrameFile implements AutoCloseable {
         } catch (FileSystemOps.NoSpaceException e) {
             cutTo(before);
             try {
-                writeZeros(end); // a compaction mark may fit where a whole unit does not
+                writeZeros(end); // A small compact frame may still fit.
             } catch (FileSystemOps.NoSpaceException stillFull) {
                 cutTo(before);
                 throw stillFull;
@@ -185,14 +194,17 @@ final class FrameFile implements AutoCloseable {
         }
     }
 
-    /** Forced, so that no piece of a failed write can come back under a later frame. */
+    /**
+     * Truncates and syncs the file, so that parts of a failed write cannot reappear inside a later
+     * frame after a crash.
+     */
     private void cutTo(long size) throws IOException {
         handle.truncate(size);
         handle.force();
         allocated = size;
     }
 
-    /** Blocks until every appended frame is on stable media. */
+    /** Blocks until all appended frames are on stable storage. */
     void force() throws IOException {
         handle.force();
         durable = tail;

@@ -7,34 +7,35 @@ import java.nio.file.Path;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Reads the frames of a file in order and decides what the first bad one means.
+ * Reads the frames of a file in order and classifies the first invalid frame as a torn tail or as
+ * corruption.
  *
- * <p>A crash leaves each 512-byte block of an unforced write either written or as it was: zeros, or
- * beyond the end of the file. So a bad frame is a <em>torn tail</em>, and may be cut, only if both
- * hold: (1) some block of it, or its end, reads as zeros or is missing; (2) no frame behind it says
- * that this place had been forced. Everything else is damage and is refused. Damage that looks
- * exactly like a torn last write (its blocks zeroed) cannot be told from one.
+ * <p>After a crash, each 512-byte block of an unsynced write is either written or unchanged (zeros,
+ * or beyond the end of the file). An invalid frame is therefore a <em>torn tail</em>, which may be
+ * truncated, only if (1) one of its blocks or its end is zero or missing, and (2) no later frame
+ * records that this offset had been synced. Anything else is reported as corruption. Corruption
+ * that zeroes blocks of the last write cannot be distinguished from a torn tail.
  */
 final class FrameScanner {
     private static final int BLOCK = 512;
     private static final int CHUNK = 1 << 20;
 
-    /** Receives the bodies in order. */
+    /** Receives the frame bodies in order. */
     interface Visitor {
         /**
-         * @param bodyOffset where the body stands in the file
-         * @param body positioned at its start; valid during the call
+         * @param bodyOffset file offset of the body
+         * @param body the body, positioned at its start; valid only during the call
          */
         void frame(long bodyOffset, ByteBuffer body) throws IOException;
     }
 
     /**
-     * Where the frames end.
+     * The end of the valid frames.
      *
-     * @param offset end of the last good frame
-     * @param sequence of the next frame
-     * @param chain for the next frame
-     * @param torn whether something unusable follows that has to be cut
+     * @param offset end offset of the last valid frame
+     * @param sequence sequence number of the next frame
+     * @param chain chain value of the next frame
+     * @param torn whether a torn write follows and must be truncated
      */
     record Tail(long offset, long sequence, int chain, boolean torn) {}
 
@@ -61,7 +62,7 @@ final class FrameScanner {
                             ? null
                             : Frame.header(head, 0, header.salt(), offset);
             if (frame == null) {
-                boolean tearExplains = looksTorn(head); // before the window moves on
+                boolean tearExplains = looksTorn(head); // The next read invalidates head.
                 if (onlyZerosFrom(offset)) {
                     return new Tail(offset, sequence, chain, false);
                 }
@@ -70,7 +71,7 @@ final class FrameScanner {
                             file,
                             offset,
                             "a frame header with a wrong checksum",
-                            "a frame, or zeros where the last write was torn");
+                            "a valid frame, or zeros left by a torn write");
                 }
                 refuseIfForced(offset + 8, offset);
                 return new Tail(offset, sequence, chain, true);
@@ -79,8 +80,11 @@ final class FrameScanner {
                 throw Fuse.corrupt(
                         file,
                         offset,
-                        "frame " + frame.sequence() + " after " + FileHeader.hex(frame.chain()),
-                        "frame " + sequence + " after " + FileHeader.hex(chain));
+                        "frame "
+                                + frame.sequence()
+                                + " with chain checksum "
+                                + FileHeader.hex(frame.chain()),
+                        "frame " + sequence + " with chain checksum " + FileHeader.hex(chain));
             }
             long total = (long) frame.length() + Frame.OVERHEAD;
             ByteBuffer whole =
@@ -120,7 +124,8 @@ final class FrameScanner {
         if (whole.get(end - 1) == 0) {
             return;
         }
-        // The block with the end of the header was written, so the first to look at is the next.
+        // The block that holds the end of the header was written, so start checking at the next
+        // block.
         int at = (int) (BLOCK - (offset + Frame.HEADER - 1) % BLOCK) + Frame.HEADER - 1;
         for (; at + BLOCK <= end; at += BLOCK) {
             if (zeros(Frame.slice(whole, at, BLOCK))) {
@@ -137,7 +142,9 @@ final class FrameScanner {
                 FileHeader.hex(frame.bodyCrc()));
     }
 
-    /** Fails if a frame behind {@code bad} was written when {@code bad} had been forced. */
+    /**
+     * Reports corruption if a later frame shows that offset {@code bad} had already been synced.
+     */
     private void refuseIfForced(long from, long bad) throws IOException {
         long offset = from;
         while (offset + Frame.HEADER <= size) {
@@ -154,7 +161,7 @@ final class FrameScanner {
                             file,
                             bad,
                             "an unreadable frame before the valid frame at " + (offset + at),
-                            "a readable one: it had been forced to disk");
+                            "a valid frame, because this offset had been synced to disk");
                 }
             }
             offset += at;

@@ -8,8 +8,8 @@ import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.LogRecord;
 
 /**
- * The bodies of the frames of a log segment, big endian. The first frame of a segment is a state
- * frame, so that the segments before it can be dropped; no other one is.
+ * The formats of the frame bodies in a log segment, big endian. Each segment has exactly one state
+ * frame, at its start, which allows earlier segments to be deleted.
  *
  * <pre>
  * state    0        4       8      16     24       32           40          48       56
@@ -17,7 +17,7 @@ import org.pdtoolkit.storage.LogRecord;
  *          | 1      | flags | term | vote | commit | base index | base term | last   | metadata |
  *          | u32    | u32   | u64  | u64  | u64    | u64        | u64       | u64    | u32 + .. |
  *          +--------+-------+------+------+--------+------------+-----------+--------+----------+
- *          flags: 1 = the log starts over here; last: index of the last entry before this segment
+ *          flags: 1 = discard the earlier log; last: index of the last entry before this segment
  *
  * append   0        4       8      16     24       32            40
  *          +--------+-------+------+------+--------+-------------+-----------------------------+
@@ -49,7 +49,7 @@ final class LogBody {
 
     private LogBody() {}
 
-    /** What the first frame of a segment says. */
+    /** The contents of a segment's state frame. */
     record State(
             boolean startsOver,
             HardState hard,
@@ -66,7 +66,7 @@ final class LogBody {
         state.metadata().copyTo(out);
     }
 
-    /** Reads what follows the type. */
+    /** Reads a state frame body whose type field has already been consumed. */
     static State getState(ByteBuffer in) {
         boolean startsOver = in.getInt() == FLAG_STARTS_OVER;
         HardState hard = getHardState(in);
@@ -100,7 +100,10 @@ final class LogBody {
         out.putInt(at + 4, recordCrc(out, at, entry.data().size(), entry.index(), salt));
     }
 
-    /** The record at the position of {@code in}, or {@code null} if its checksum is wrong. */
+    /**
+     * Reads the record at the position of {@code in}. Returns {@code null} if its length or
+     * checksum is invalid.
+     */
     static LogRecord getRecord(ByteBuffer in, long index, long salt) {
         int at = in.position();
         int length = in.getInt();

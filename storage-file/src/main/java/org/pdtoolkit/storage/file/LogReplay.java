@@ -8,11 +8,11 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * What the segments of a log say, fed frame by frame in their order; refuses what no sequence of
- * calls can have written.
+ * Rebuilds the state of the log by replaying its frames in order. Reports corruption if no sequence
+ * of {@code LogStore} calls could have written the frames.
  *
- * <p>Entries of dropped segments leave a gap between the base and the first entry that is only
- * allowed while a later compact frame closes it. Thread: the opening one.
+ * <p>Deleted segments leave a gap between the base and the first replayed entry. A later compact
+ * frame must close that gap. Confined to the thread that opens the log.
  */
 final class LogReplay {
     private final EntryIndex index;
@@ -50,7 +50,7 @@ final class LogReplay {
         return baseTerm;
     }
 
-    /** Announces the segment that the next frames belong to. */
+    /** Sets the segment that the following frames belong to. */
     void segment(Path path, FileHeader header) {
         file = path;
         salt = header.salt();
@@ -65,7 +65,9 @@ final class LogReplay {
                     file,
                     offset,
                     "frame type " + type,
-                    segmentStarted ? "an append or compact frame" : "a state frame first");
+                    segmentStarted
+                            ? "an append or compact frame"
+                            : "a state frame at the start of the segment");
         }
         switch (type) {
             case LogBody.STATE -> state(offset, LogBody.getState(body));
@@ -140,14 +142,14 @@ final class LogReplay {
         index.dropThrough(baseIndex);
     }
 
-    /** Checks what must hold once every segment has been read. */
+    /** Checks that no entries are missing. Called after all segments have been replayed. */
     void finish() {
         if (index.first() > baseIndex + 1) {
             throw Fuse.corrupt(
                     file,
                     0,
-                    "entries from index " + index.first() + " on",
-                    "entry " + (baseIndex + 1) + ", which stood in a segment file that is missing");
+                    "entries starting at index " + index.first(),
+                    "entry " + (baseIndex + 1) + "; its segment file is missing");
         }
     }
 }

@@ -11,9 +11,10 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The segment files of a log: one active, the rest read only, numbered without a gap.
+ * The consecutively numbered segment files of a log. The last one is active and the others are
+ * read-only.
  *
- * <p>Thread: the log's owner.
+ * <p>Confined to the log's owner thread.
  */
 final class LogSegments {
     static final String SUFFIX = ".log";
@@ -25,7 +26,7 @@ final class LogSegments {
     private final FileOptions options;
     private final SecureRandom random = new SecureRandom();
 
-    /** Salt by number, of every segment present. */
+    /** The salt of each existing segment, by segment number. */
     private final TreeMap<Integer, Long> salts = new TreeMap<>();
 
     private FrameFile active;
@@ -56,8 +57,8 @@ final class LogSegments {
                     throw Fuse.corrupt(
                             path,
                             32,
-                            "a start at frame " + header.firstSequence(),
-                            "frame " + sequence + ": the segment before ends there");
+                            "a segment that starts at frame " + header.firstSequence(),
+                            "frame " + sequence + ", where the previous segment ends");
                 }
                 replay.segment(path, header);
                 tail = new FrameScanner(handle, path, header).scan(replay::frame);
@@ -66,7 +67,7 @@ final class LogSegments {
                             path,
                             tail.offset(),
                             "an unreadable frame",
-                            "a readable one: this segment was complete and forced");
+                            "a valid frame, because this segment was complete and synced to disk");
                 }
                 chain = tail.chain();
                 sequence = tail.sequence();
@@ -89,9 +90,9 @@ final class LogSegments {
     }
 
     /**
-     * Numbers of the segments from behind the last gap. Deletions are not forced, so a crash may
-     * bring back any of them; what lies before a gap was being deleted, or {@link LogReplay#finish}
-     * finds that entries are missing.
+     * Returns the segment numbers after the last gap in the numbering, and deletes the segments
+     * before the gap. Deletions are not synced, so a crash can bring back any deleted segment. If
+     * the gap has another cause, {@link LogReplay#finish} detects the missing entries.
      */
     private List<Integer> lastRun() throws IOException {
         List<Integer> run = new ArrayList<>();
@@ -100,7 +101,7 @@ final class LogSegments {
                 throw Fuse.corrupt(
                         directory.resolve(FileNames.name(number, NAME_DIGITS) + SUFFIX),
                         0,
-                        "a segment number no log reaches",
+                        "a segment number that is out of range",
                         "1 to " + Integer.MAX_VALUE);
             }
             if (!run.isEmpty() && run.get(run.size() - 1) + 1 != number) {
@@ -126,16 +127,16 @@ final class LogSegments {
         return directory.resolve(FileNames.name(number, NAME_DIGITS) + SUFFIX);
     }
 
-    /** Whether a body of {@code bytes} belongs into a new segment. */
+    /** Returns whether a new segment should be started before appending a body of {@code bytes}. */
     boolean wantsRoll(long bytes) {
         return active.tail() + bytes + Frame.OVERHEAD > options.segmentBytes()
                 && active.sequence() > active.header().firstSequence() + 1;
     }
 
     /**
-     * Publishes a new active segment that starts with {@code state}.
+     * Creates a new active segment that starts with {@code state}.
      *
-     * <p>Errors: {@link FileSystemOps.NoSpaceException}, the log is then as before.
+     * @throws FileSystemOps.NoSpaceException if the disk is full; the log is unchanged
      */
     void roll(LogBody.State state) throws IOException {
         int number = active == null ? 1 : Math.toIntExact(active.header().number() + 1);
@@ -169,7 +170,7 @@ final class LogSegments {
         salts.put(number, header.salt());
     }
 
-    /** Deletes the segments below {@code number}, never the active one. */
+    /** Deletes the segments numbered below {@code number}, except the active segment. */
     void dropBefore(int number) throws IOException {
         while (salts.size() > 1 && salts.firstKey() < number) {
             fs.delete(path(salts.firstKey()));
@@ -187,7 +188,7 @@ final class LogSegments {
         }
     }
 
-    /** Reads entries by position, keeping the file at hand from one to the next. */
+    /** Reads entries by file position, keeping the current segment open between reads. */
     final class Reader implements AutoCloseable {
         private int segment;
         private FileSystemOps.Handle handle;

@@ -7,14 +7,15 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 
 /**
- * Immutable ordered map: a B+ tree whose editions share every node that did not change.
+ * An immutable ordered map, implemented as a copy-on-write B+ tree whose versions share unchanged
+ * nodes.
  *
- * <p>An {@link Editor} copies a node the first time it touches it and then changes its copy in
- * place, so a batch copies each node on its paths once. Leaves filled in key order stay full, which
- * is how history grows and how files are read back. Nodes shrunk below a quarter are merged with a
- * neighbour when both fit into one.
+ * <p>An {@link Editor} copies a node on its first change and then modifies the copy in place, so a
+ * batch copies each node at most once. Inserting in key order leaves the leaves full; this is the
+ * usual case for MVCC history and for loading files. A node that is less than a quarter full is
+ * merged with a sibling if both fit in one node.
  *
- * <p>Thread: a map is safe for all; an editor is for one.
+ * <p>Maps are thread-safe; editors are not.
  */
 final class OrderedMap {
     static final OrderedMap EMPTY = new OrderedMap(null, 0);
@@ -31,9 +32,9 @@ final class OrderedMap {
     }
 
     /**
-     * In a leaf, {@code slots} are values; else children, and {@code keys[i]} for {@code i > 0} is
-     * above every key of child {@code i - 1} and at most the first of child {@code i}; {@code
-     * keys[0]} says nothing.
+     * A tree node. In a leaf, {@code slots} holds values. In an inner node, {@code slots} holds
+     * children, {@code keys[0]} is unused, and {@code keys[i]} is greater than every key in child
+     * {@code i - 1} and at most the first key in child {@code i}.
      */
     private static final class Node {
         private final Object owner;
@@ -68,7 +69,9 @@ final class OrderedMap {
             return (Bytes) slots[at];
         }
 
-        /** First position in a leaf whose key is not below {@code key}. */
+        /**
+         * Returns the first position in a leaf whose key is greater than or equal to {@code key}.
+         */
         int lowerBound(Bytes key) {
             int low = 0;
             int high = count;
@@ -83,7 +86,7 @@ final class OrderedMap {
             return low;
         }
 
-        /** Position of the child whose range includes {@code key}. */
+        /** Returns the position of the child whose range includes {@code key}. */
         int childFor(Bytes key) {
             int low = 1;
             int high = count;
@@ -114,7 +117,7 @@ final class OrderedMap {
             slots[count] = null;
         }
 
-        /** Moves the slots from {@code from} on into a new right neighbour. */
+        /** Moves the slots at and after {@code from} into a new right sibling and returns it. */
         Node split(int from) {
             Node right = new Node(owner, leaf);
             right.count = count - from;
@@ -131,7 +134,7 @@ final class OrderedMap {
         return size;
     }
 
-    /** Value of the key, or {@code null}. */
+    /** Returns the value of the key, or {@code null} if it is absent. */
     Bytes get(Bytes key) {
         return get(root, key);
     }
@@ -160,13 +163,16 @@ final class OrderedMap {
         return new Editor(this);
     }
 
-    /** Builds the next edition. */
+    /** Builds a new version of the map. */
     static final class Editor {
         private Node root;
         private int size;
         private Bytes previous;
 
-        /** Marks the nodes this editor may change; a new one after each {@link #done}. */
+        /**
+         * The ownership token of the nodes that this editor may modify in place. Replaced by each
+         * call to {@link #done}.
+         */
         private Object mark = new Object();
 
         private Editor(OrderedMap map) {
@@ -174,7 +180,7 @@ final class OrderedMap {
             size = map.size;
         }
 
-        /** Sets the value; returns the one before, or {@code null}. */
+        /** Sets the value and returns the previous one, or {@code null}. */
         Bytes put(Bytes key, Bytes value) {
             previous = null;
             if (root == null) {
@@ -194,7 +200,10 @@ final class OrderedMap {
             return previous;
         }
 
-        /** Returns a new right neighbour if the node had to be split; the node is owned. */
+        /**
+         * Inserts below a node that this editor owns. Returns the new right sibling if the node was
+         * split, otherwise {@code null}.
+         */
         private Node put(Node node, Bytes key, Bytes value) {
             if (node.leaf) {
                 return putIntoLeaf(node, key, value);
@@ -231,7 +240,7 @@ final class OrderedMap {
             return right;
         }
 
-        /** Removes the key; returns its value, or {@code null} when it is not there. */
+        /** Removes the key and returns its value, or {@code null} if it is absent. */
         Bytes remove(Bytes key) {
             Bytes value = OrderedMap.get(root, key);
             if (value == null) {
@@ -279,21 +288,21 @@ final class OrderedMap {
             System.arraycopy(right.keys, 0, left.keys, left.count, right.count);
             System.arraycopy(right.slots, 0, left.slots, left.count, right.count);
             if (!left.leaf) {
-                left.keys[left.count] = node.keys[at + 1]; // keys[0] of right says nothing
+                left.keys[left.count] = node.keys[at + 1]; // right.keys[0] is unused.
             }
             left.count += right.count;
             node.slots[at] = left;
             node.delete(at + 1);
         }
 
-        /** The edition so far; the editor can go on from it. */
+        /** Returns the current version as an immutable map. The editor remains usable. */
         OrderedMap done() {
             mark = new Object();
             return new OrderedMap(root, size);
         }
     }
 
-    /** A position in the leaves, with the way down to it. */
+    /** A position in a leaf, with the path from the root to that leaf. */
     private abstract static class Cursor implements Iterator<Pair> {
         final Node[] nodes = new Node[DEPTH_MAX];
         final int[] positions = new int[DEPTH_MAX];

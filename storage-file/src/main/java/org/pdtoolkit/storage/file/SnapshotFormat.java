@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The content of a snapshot file, big endian: blocks of 64 KiB, each checked before a byte of it is
- * handed out.
+ * The format of a snapshot file, big endian. The content is split into 64 KiB blocks, and each
+ * block is verified before any of its bytes are returned.
  *
  * <pre>
  * 0           48                                                         size - 16
@@ -21,9 +21,9 @@ import org.pdtoolkit.storage.support.Fuse;
  * +-----------+--------+--------+----------+--------+--------+-----------+---------+---------+
  * </pre>
  *
- * Every block but the last one is full. Each crc covers the crc before it (the first one: the
- * header's), the length and the content; the one of the end covers the total size of the content,
- * so a block that is missing, repeated or of another file is found.
+ * <p>Every block except the last is full. A block's CRC covers the previous CRC (the header's, for
+ * the first block), the length and the content. The footer's CRC covers the total content size.
+ * This detects blocks that are missing, duplicated or from another file.
  */
 final class SnapshotFormat {
     static final int BLOCK = 64 << 10;
@@ -32,7 +32,10 @@ final class SnapshotFormat {
 
     private SnapshotFormat() {}
 
-    /** Size of the content of a complete file of {@code fileSize} bytes; -1 if none has it. */
+    /**
+     * Returns the content size of a complete file of {@code fileSize} bytes, or -1 if no valid file
+     * has that size.
+     */
     static long contentBytes(long fileSize) {
         long body = fileSize - FileHeader.BYTES - FOOTER;
         long full = body / (BLOCK + BLOCK_HEADER);
@@ -50,7 +53,7 @@ final class SnapshotFormat {
         return (int) crc.getValue();
     }
 
-    /** Writes blocks; {@link #finish} ends the file. Thread: one. */
+    /** Writes the content in blocks; {@link #finish} completes the file. Not thread-safe. */
     static final class Output extends OutputStream {
         private final FileSystemOps.Handle handle;
         private final ByteBuffer block = ByteBuffer.allocateDirect(BLOCK + BLOCK_HEADER);
@@ -86,7 +89,10 @@ final class SnapshotFormat {
             }
         }
 
-        /** A stream that lost a block must not be finished, even by a caller who ignored it. */
+        /**
+         * Throws if an earlier write failed, so that a caller that ignored the error cannot finish
+         * an incomplete snapshot.
+         */
         private void requireWhole() throws IOException {
             if (broken != null) {
                 throw new IOException("an earlier write to this snapshot failed", broken);
@@ -110,7 +116,7 @@ final class SnapshotFormat {
             block.clear().position(BLOCK_HEADER);
         }
 
-        /** Writes what is left and the footer; returns the size of the content. */
+        /** Writes the last block and the footer, and returns the content size. */
         long finish() throws IOException {
             requireWhole();
             if (block.position() > BLOCK_HEADER) {
@@ -123,14 +129,17 @@ final class SnapshotFormat {
         }
     }
 
-    /** The crc covers the length too: a copy of it stands in front of the content. */
+    /** Returns the bytes that a block's CRC covers: the length followed by the content. */
     private static ByteBuffer checked(ByteBuffer block, int length) {
         ByteBuffer copy = ByteBuffer.allocate(4 + length).putInt(length);
         copy.put(block.duplicate().limit(BLOCK_HEADER + length).position(BLOCK_HEADER));
         return copy.flip();
     }
 
-    /** Reads and checks blocks. Errors: CORRUPT, as an unchecked exception. Thread: one. */
+    /**
+     * Reads and verifies blocks, and throws the unchecked {@code StorageException.Corrupt} for an
+     * invalid one. Not thread-safe.
+     */
     static final class Input extends InputStream {
         private final FileSystemOps.Handle handle;
         private final Path file;
@@ -192,7 +201,7 @@ final class SnapshotFormat {
             }
             if (length == 0) {
                 if (content.getLong(BLOCK_HEADER) != total || total != contentBytes) {
-                    throw damaged("an end after " + total + " bytes");
+                    throw damaged("an invalid footer after " + total + " bytes");
                 }
                 ended = true;
                 return;
@@ -204,7 +213,7 @@ final class SnapshotFormat {
         }
 
         private RuntimeException damaged(String found) {
-            return Fuse.corrupt(file, position, found, "the next block, content so far " + total);
+            return Fuse.corrupt(file, position, found, "a valid block at content offset " + total);
         }
 
         @Override

@@ -7,7 +7,7 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.Space;
 
 /**
- * The bodies of the frames of a state file, big endian.
+ * The format of the frame bodies in a state file, big endian.
  *
  * <pre>
  * 0        4       8               16             24                 28
@@ -15,7 +15,7 @@ import org.pdtoolkit.storage.Space;
  * | type   | count | applied index | applied term | conf state bytes | conf state  | writes |
  * | u32    | u32   | u64           | u64          | u32              |             | count  |
  * +--------+-------+---------------+--------------+------------------+-------------+--------+
- * type: 1 = part of the image the file starts with, its applied state counts for nothing;
+ * type: 1 = part of the initial image (its applied state is ignored);
  *       2 = end of the image; 3 = a committed batch
  *
  * write    0       4            8
@@ -49,7 +49,7 @@ final class StateBody {
         applied.confState().copyTo(out);
     }
 
-    /** Reads what follows type and count. */
+    /** Reads the applied state, which follows the type and count fields. */
     static AppliedState getApplied(ByteBuffer in) {
         long index = in.getLong();
         long term = in.getLong();
@@ -66,7 +66,7 @@ final class StateBody {
         }
     }
 
-    /** The next write, or {@code null} when it names a space that this version does not have. */
+    /** Reads the next write. Returns {@code null} if its key space ID is unknown. */
     static Batch.Write getWrite(ByteBuffer in) {
         int id = in.getInt();
         int keyLength = in.getInt();

@@ -9,8 +9,8 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * One edition of the whole state: the tree of every space and the applied state that belongs to
- * them. Immutable, so it is its own view.
+ * An immutable version of the whole state: one tree per key space and the matching applied state.
+ * Because it is immutable, it also serves as the view.
  */
 final class StateImage implements OrderedStore.View {
     static final StateImage EMPTY = new StateImage(emptyTrees(), AppliedState.NONE, 0);
@@ -36,7 +36,7 @@ final class StateImage implements OrderedStore.View {
         return applied;
     }
 
-    /** Bytes the live pairs take in a state file, frames not counted. */
+    /** Returns the encoded size of the live pairs in a state file, excluding frame overhead. */
     long liveBytes() {
         return liveBytes;
     }
@@ -62,14 +62,14 @@ final class StateImage implements OrderedStore.View {
 
     @Override
     public void close() {
-        // nothing is held but memory
+        // An image holds only heap memory, so there is nothing to release.
     }
 
     Editor edit() {
         return new Editor(this);
     }
 
-    /** The same regions and nothing else. */
+    /** Returns an image that contains only the {@code REGIONS} key space of this one. */
     StateImage onlyRegions() {
         OrderedMap[] kept = emptyTrees();
         OrderedMap regions = tree(Space.REGIONS);
@@ -83,7 +83,7 @@ final class StateImage implements OrderedStore.View {
         return new StateImage(kept, AppliedState.NONE, bytes);
     }
 
-    /** Builds the next edition. Thread: one. */
+    /** Builds a new version of the state. Not thread-safe. */
     static final class Editor {
         private final OrderedMap.Editor[] editors;
         private final OrderedMap[] trees;

@@ -14,10 +14,11 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * A state file of the next generation in the making: the pairs of one image, then the batches that
- * were committed since, under a temporary name until {@link #publish}.
+ * Writes the next generation of the state file: the pairs of one image, followed by the batches
+ * committed since that image. The file has a temporary name until {@link #publish}.
  *
- * <p>Written in slices, so that no commit waits for a whole file. Thread: the store's owner.
+ * <p>The file is written in slices, so that no commit waits for a whole rewrite. Confined to the
+ * store's owner thread.
  */
 final class StateRewrite {
     private static final long IMAGE_FRAME_BYTES = 1 << 20;
@@ -48,9 +49,9 @@ final class StateRewrite {
     }
 
     /**
-     * Starts a file that will be named {@code path} and hold {@code source}.
+     * Starts rewriting {@code source} to a file whose final name is {@code path}.
      *
-     * <p>Errors: {@link FileSystemOps.NoSpaceException}, nothing is left behind.
+     * @throws FileSystemOps.NoSpaceException if the disk is full; the temporary file is deleted
      */
     static StateRewrite start(FileSystemOps fs, Path path, long generation, StateImage source)
             throws IOException {
@@ -66,20 +67,22 @@ final class StateRewrite {
         }
     }
 
-    /** Bytes written so far. */
+    /** Returns the number of bytes written so far. */
     long size() {
         return target.size();
     }
 
-    /** Adds a batch that was committed after the image. */
+    /** Queues a batch that was committed after the image was taken. */
     void committed(List<Batch.Write> writes, AppliedState applied) {
         behind.add(new Commit(List.copyOf(writes), applied));
     }
 
     /**
-     * Writes about {@code bytes} more; returns whether everything committed is in the file now.
+     * Writes about {@code bytes} more bytes and returns whether the file now holds all committed
+     * data.
      *
-     * <p>Errors: {@link FileSystemOps.NoSpaceException}; then {@link #abandon}.
+     * @throws FileSystemOps.NoSpaceException if the disk is full; the caller must then call {@link
+     *     #abandon}
      */
     boolean advance(long bytes) throws IOException {
         long start = target.tail();
@@ -95,7 +98,7 @@ final class StateRewrite {
                 appendFrame(target, StateBody.BATCH, next.writes(), next.applied());
             }
             if (target.tail() - forced >= FORCE_EVERY_BYTES) {
-                target.force(); // so that the last force does not meet all of it
+                target.force(); // Periodic syncs keep the final sync short.
                 forced = target.tail();
             }
         }
@@ -140,7 +143,7 @@ final class StateRewrite {
         file.append();
     }
 
-    /** Makes the complete file durable under its name; returns it, open for appending. */
+    /** Syncs the complete file, renames it to its final name, and returns it open for appending. */
     FrameFile publish() throws IOException {
         target.force();
         fs.rename(temporary, path);
@@ -148,7 +151,7 @@ final class StateRewrite {
         return target;
     }
 
-    /** Deletes what was written. */
+    /** Closes and deletes the unfinished file. */
     void abandon() throws IOException {
         target.close();
         fs.delete(temporary);

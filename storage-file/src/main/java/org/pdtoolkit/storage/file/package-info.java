@@ -1,14 +1,16 @@
 /**
- * The flat-file storage backend: every byte on disk is laid out here, no library below the JDK.
+ * The flat-file storage backend. It defines its own disk format and uses no third-party library.
  *
- * <p>Start with {@link org.pdtoolkit.storage.file.FileStorageProvider}, then {@link
- * org.pdtoolkit.storage.file.Frame} (the checksummed, chained unit that the log and the state file
- * share), {@code FileLogStore}, {@code FileOrderedStore} and {@code FileSnapshotStore}. All disk
- * access goes through {@code FileSystemOps}, so that the kit can cut the power at every call. May
- * import the JDK, {@code org.pdtoolkit.storage} and {@code org.pdtoolkit.bytes} only.
+ * <p>Start with {@link org.pdtoolkit.storage.file.FileStorageProvider}, then read {@link
+ * org.pdtoolkit.storage.file.Frame} (the checksummed, chained unit of the log and the state file),
+ * {@code FileLogStore}, {@code FileOrderedStore} and {@code FileSnapshotStore}. All disk access
+ * goes through {@code FileSystemOps}, so that the compatibility kit can simulate a power loss at
+ * every call. This package may import only the JDK, {@code org.pdtoolkit.storage} and {@code
+ * org.pdtoolkit.bytes}.
  *
- * <p>Memory: the ordered store keeps every live key and value resident (about 100 bytes a pair
- * beside the bytes themselves); the log keeps 32 bytes an entry and a bounded cache of recent data;
- * each file being written holds one buffer of the size of its largest write, trimmed to 4 MiB.
+ * <p>The ordered store keeps all live keys and values in memory, with about 100 bytes of overhead
+ * per pair. The log keeps about 32 bytes per entry and a bounded cache of recent entries. Each file
+ * being written has one buffer as large as its largest write, which shrinks again if it exceeds 4
+ * MiB.
  */
 package org.pdtoolkit.storage.file;

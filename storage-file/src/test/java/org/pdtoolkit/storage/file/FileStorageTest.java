@@ -32,7 +32,7 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** What holds for this backend beyond the kit: its files on a real file system. */
+/** Tests specific to the file backend, run on the real file system. */
 class FileStorageTest {
     private static final Map<String, String> SMALL = FileStorageKitTest.SMALL;
 
@@ -131,7 +131,7 @@ class FileStorageTest {
         }
     }
 
-    /** Holds a storage open until its input ends; run in a process of its own. */
+    /** A child process that holds a storage open until its standard input is closed. */
     static final class Holder {
         private Holder() {}
 
@@ -145,7 +145,10 @@ class FileStorageTest {
         }
     }
 
-    /** Appends and commits until it is killed, naming each index once it is durable. */
+    /**
+     * A child process that appends and commits until it is killed, printing each index once it is
+     * durable.
+     */
     static final class Appender {
         private Appender() {}
 
@@ -184,7 +187,7 @@ class FileStorageTest {
                 line = appender.inputReader().readLine();
             }
         } finally {
-            appender.toHandle().destroyForcibly(); // leaves the pipe readable
+            appender.toHandle().destroyForcibly(); // Keeps the output pipe readable.
             appender.waitFor();
         }
         for (String next = appender.inputReader().readLine(); next != null; ) {

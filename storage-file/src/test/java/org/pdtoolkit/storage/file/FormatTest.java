@@ -24,11 +24,14 @@ import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Directories that older versions wrote; the folders {@code version-N} are what they left. */
+/**
+ * Tests migration of older disk formats. The resource directories {@code version-N} were written by
+ * those versions.
+ */
 class FormatTest {
     private static final String HOME = "/node/data";
 
-    /** A disk that holds the directory a version has written. */
+    /** Returns a simulated disk with a data directory in the given format version. */
     private static SimulatedDisk diskOf(int version) throws IOException, URISyntaxException {
         Path image = Path.of(FormatTest.class.getResource("version-" + version).toURI());
         SimulatedDisk disk = new SimulatedDisk();

@@ -15,7 +15,9 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
-/** A frame with correct checksums and a wrong length inside is corruption, not a crash. */
+/**
+ * Checks that a frame with valid checksums but an invalid length field is reported as corruption.
+ */
 class MalformedFrameTest {
     @TempDir Path directory;
 

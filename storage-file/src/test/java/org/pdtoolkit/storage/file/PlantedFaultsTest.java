@@ -16,9 +16,12 @@ import org.opentest4j.AssertionFailedError;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.StorageKit;
 
-/** The kit must find a backend that cheats: each variant here breaks one promise. */
+/**
+ * Checks that the compatibility kit detects injected bugs. Each variant of the backend breaks one
+ * guarantee.
+ */
 class PlantedFaultsTest {
-    /** The file system of a variant: everything passes through, some of it changed. */
+    /** A forwarding file system whose subclasses inject bugs by overriding methods. */
     private static class Cheating implements FileSystemOps {
         private final FileSystemOps real = new DiskFileSystem();
 
@@ -136,7 +139,7 @@ class PlantedFaultsTest {
         };
     }
 
-    /** Forces what was written before, then writes: the order of a careless rewrite. */
+    /** Returns a file system that syncs before each write instead of after it. */
     private static FileSystemOps forceBeforeWrite() {
         return new Cheating() {
             @Override
@@ -150,7 +153,7 @@ class PlantedFaultsTest {
 
                     @Override
                     public void force() {
-                        // done before the write
+                        // Already synced before the write.
                     }
                 };
             }
@@ -167,7 +170,7 @@ class PlantedFaultsTest {
                         try {
                             real.force();
                         } catch (IOException ignored) {
-                            return; // the planted fault
+                            return; // The injected bug.
                         }
                     }
                 };
@@ -182,7 +185,7 @@ class PlantedFaultsTest {
                 return new CheatingHandle(handle) {
                     @Override
                     public void write(ByteBuffer source, long position) throws IOException {
-                        // Garbage first, as a backend that updates in place leaves it when cut.
+                        // Write garbage first, as an interrupted in-place update would.
                         if (in(file, "log") && position > FileHeader.BYTES) {
                             byte[] garbage = new byte[source.remaining()];
                             Arrays.fill(garbage, (byte) 0x55);
@@ -203,7 +206,7 @@ class PlantedFaultsTest {
                 return new CheatingHandle(handle) {
                     @Override
                     public void truncate(long size) {
-                        // left as it is
+                        // Injected bug: the torn tail is not truncated.
                     }
                 };
             }

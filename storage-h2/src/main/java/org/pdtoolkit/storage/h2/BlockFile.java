@@ -17,8 +17,8 @@ import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * A file of 4096-byte blocks in which a loss of power leaves either all or nothing of what was
- * written since the last {@link #force}, and in which damage is found when it is read.
+ * A file of checksummed 4096-byte blocks with atomic updates. A power loss keeps either all or none
+ * of the writes since the last {@link #force}, and reads detect corruption.
  *
  * <pre>
  *  0  magic 8      "PDBLOCKS"
@@ -29,20 +29,20 @@ import org.pdtoolkit.storage.support.Fuse;
  *     block 1: …
  * </pre>
  *
- * <p>What is written waits in memory. {@link #force} puts it into the {@link Journal} (beside the
- * file, {@code *.journal}) as one batch:
+ * <p>Writes are buffered in memory. {@link #force} appends them as one batch to the {@link
+ * Journal}, a {@code *.journal} file next to this one:
  *
  * <pre>
  * length 8 | count 4 | { number 8 | head 2 | tail 2 | head bytes | tail bytes } …
  * </pre>
  *
- * {@code length} is that of the file in blocks; of a block only what stands before and behind its
- * longest run of zeros is kept. When the journal is full, the blocks go to their places, which are
- * forced before the next round of the journal begins; opening applies what the journal holds. So a
- * place is only ever written while the journal has its content, and a torn one is never read.
+ * <p>{@code length} is the file length in blocks. The longest run of zeros in each block is
+ * omitted. When the journal is full, a checkpoint writes the blocks in place and syncs them before
+ * the journal starts its next round. Opening the file replays the journal. A block is thus
+ * overwritten only while the journal holds its content, so a torn block is never read.
  *
- * <p>Thread: one owner; {@link #read} and {@link #length} by anyone, except during {@link
- * #discard}.
+ * <p>A single owner thread writes. Any thread may call {@link #read} and {@link #length}, except
+ * during {@link #discard}.
  */
 final class BlockFile implements AutoCloseable {
     static final int BLOCK = 4096;
@@ -54,7 +54,10 @@ final class BlockFile implements AutoCloseable {
     private static final int VERSION = 1;
     private static final int RUN_BLOCKS_MAX = 64;
 
-    /** The journal keeps no zeros, memory does. */
+    /**
+     * The limit on journaled blocks in memory, as a multiple of the journal size. Blocks take more
+     * space in memory because the journal omits zeros.
+     */
     private static final int HELD_FACTOR = 4;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -65,10 +68,10 @@ final class BlockFile implements AutoCloseable {
     private final long salt;
     private final int heldBlocksMax;
 
-    /** Written since the last force. */
+    /** Blocks written since the last {@link #force}. */
     private final Map<Long, byte[]> pending = new ConcurrentHashMap<>();
 
-    /** In the journal, not yet in their places. */
+    /** Blocks that are in the journal but not yet checkpointed. */
     private final Map<Long, byte[]> journaled = new ConcurrentHashMap<>();
 
     private volatile long length;
@@ -84,17 +87,19 @@ final class BlockFile implements AutoCloseable {
         this.heldBlocksMax = heldBlocksMax;
     }
 
-    /** Opens one of the two files; those that are created are for the owner alone. */
+    /** Opens the block file or its journal. New files must be accessible only to the owner. */
     interface Opener {
         FileChannel open(Path path, OpenOption... options) throws IOException;
     }
 
     /**
-     * Opens the file, made if there is none.
+     * Opens the file, creating it if necessary.
      *
-     * <p>Errors: {@link IOException}, also for lack of room; CORRUPT; INCOMPATIBLE.
-     *
-     * @param journalBytes size of the journal; up to four times as much is held in memory for it
+     * @param journalBytes size of the journal; journaled blocks take up to four times as much
+     *     memory
+     * @throws IOException on an I/O error, including a full disk
+     * @throws StorageException.Corrupt if the file or its journal is corrupt or missing
+     * @throws StorageException.Incompatible if the format version is not supported
      */
     static BlockFile open(Path path, long journalBytes, Opener opener) throws IOException {
         Path journalPath = path.resolveSibling(path.getFileName() + JOURNAL);
@@ -123,7 +128,7 @@ final class BlockFile implements AutoCloseable {
                             (int) (journalBytes * HELD_FACTOR / BLOCK));
             opened.apply(found);
             if (!found.batches().isEmpty()) {
-                journalChannel.force(false); // a killed process may have left it to the system
+                journalChannel.force(false); // The journal may be only in the page cache.
             }
             file = opened;
             return file;
@@ -142,7 +147,9 @@ final class BlockFile implements AutoCloseable {
         }
     }
 
-    /** The journal first: a file without one has lost it. */
+    /**
+     * Creates the journal before the block file, so that a missing journal always means data loss.
+     */
     private static void create(Path path, Path journalPath, Opener opener) throws IOException {
         try (FileChannel made =
                 opener.open(
@@ -151,7 +158,8 @@ final class BlockFile implements AutoCloseable {
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE)) {
             if (made.size() != 0) {
-                throw Fuse.corrupt(path, 0, "no file", "the file of " + journalPath);
+                throw Fuse.corrupt(
+                        path, 0, "no file", "the block file for the journal " + journalPath);
             }
         }
         ByteBuffer header = ByteBuffer.allocate(HEADER);
@@ -172,16 +180,17 @@ final class BlockFile implements AutoCloseable {
         if (header.hasRemaining()
                 || header.getLong(0) != MAGIC
                 || header.getInt(HEADER - 4) != headerCrc(header)) {
-            throw Fuse.corrupt(path, 0, "a header with a wrong checksum", "a block file");
+            throw Fuse.corrupt(
+                    path, 0, "a header with a wrong checksum", "a valid block file header");
         }
         if (header.getInt(8) != VERSION) {
             throw new StorageException.Incompatible(
                     path
-                            + ": written in version "
+                            + ": written in block file version "
                             + header.getInt(8)
-                            + " of the block file, this program reads version "
+                            + ", but this program reads only version "
                             + VERSION
-                            + ". Use the program that wrote it, or a newer one");
+                            + ". Use the release that wrote the file, or a newer one");
         }
         return header.getLong(12);
     }
@@ -190,7 +199,8 @@ final class BlockFile implements AutoCloseable {
         long blocksInPlace = Math.max(0, channel.size() - HEADER) / SLOT;
         length = blocksInPlace;
         if (found.round() == 0 && blocksInPlace > 0) {
-            throw Fuse.corrupt(journal.path(), 0, "nothing", "the mark that began its round");
+            throw Fuse.corrupt(
+                    journal.path(), 0, "nothing", "a checkpoint mark at the start of the journal");
         }
         long marked = 0;
         for (int i = 0; i < found.batches().size(); i++) {
@@ -202,9 +212,10 @@ final class BlockFile implements AutoCloseable {
             decode(batch);
             journaled.keySet().removeIf(block -> block >= length);
         }
-        // Not less than the mark says, unless a checkpoint to a smaller length was under way.
+        // The file must be as long as the checkpoint mark says, unless a checkpoint that shrinks it
+        // was interrupted.
         if (blocksInPlace < Math.min(marked, length)) {
-            throw Fuse.corrupt(path, channel.size(), "its end", marked + " blocks");
+            throw Fuse.corrupt(path, channel.size(), "the end of the file", marked + " blocks");
         }
         durableLength = length;
         fileBytes = channel.size();
@@ -225,26 +236,31 @@ final class BlockFile implements AutoCloseable {
         return path;
     }
 
-    /** Bytes, those waiting included; a multiple of {@link #BLOCK}. */
+    /**
+     * Returns the length in bytes, including pending writes. Always a multiple of {@link #BLOCK}.
+     */
     long length() {
         return length * BLOCK;
     }
 
-    /** Bytes on disk, the journal included. */
+    /** Returns the size on disk, including the journal. */
     long bytesOnDisk() {
         return fileBytes;
     }
 
-    /** Bytes written since the last force. */
+    /** Returns the number of bytes written since the last {@link #force}. */
     long pendingBytes() {
         return pending.size() * (long) BLOCK;
     }
 
-    /** Replaces whole blocks, from memory's point of view at once. */
+    /** Writes whole blocks to memory. Reads see them immediately. */
     void write(long position, ByteBuffer source) {
         if (position % BLOCK != 0 || source.remaining() % BLOCK != 0) {
             throw new IllegalArgumentException(
-                    source.remaining() + " bytes at " + position + " are not whole blocks");
+                    source.remaining()
+                            + " bytes at offset "
+                            + position
+                            + " are not aligned to whole blocks");
         }
         long number = position / BLOCK;
         while (source.hasRemaining()) {
@@ -264,16 +280,19 @@ final class BlockFile implements AutoCloseable {
     }
 
     /**
-     * Bytes {@code [position, position + bytes)}.
+     * Reads the range {@code [position, position + bytes)}.
      *
-     * <p>Errors: {@link IOException}; CORRUPT for a block whose checksum is wrong, or beyond the
-     * end.
+     * @throws StorageException.Corrupt if a block has a wrong checksum or the range extends beyond
+     *     the end of the file
      */
     ByteBuffer read(long position, int bytes) throws IOException {
         long until = position + bytes;
         if (position < 0 || until > length()) {
             throw Fuse.corrupt(
-                    path, placeOf(length), "its end", bytes + " bytes of content at " + position);
+                    path,
+                    placeOf(length),
+                    "the end of the file",
+                    bytes + " bytes of content at " + position);
         }
         ByteBuffer target = ByteBuffer.allocate(bytes);
         long last = (until - 1) / BLOCK;
@@ -301,7 +320,9 @@ final class BlockFile implements AutoCloseable {
         return block != null ? block : journaled.get(number);
     }
 
-    /** Copies what of a block lies inside {@code target}, which begins at {@code position}. */
+    /**
+     * Copies the part of a block that overlaps {@code target}, which starts at {@code position}.
+     */
     private static void copy(byte[] from, int at, long number, long position, ByteBuffer target) {
         long start = Math.max(position, number * BLOCK);
         long end = Math.min(position + target.capacity(), (number + 1) * BLOCK);
@@ -331,7 +352,10 @@ final class BlockFile implements AutoCloseable {
                 && raw.getInt(at + BLOCK) == crc(number, raw.array(), at);
     }
 
-    /** For a reader that met the owner just when this block went to its place. */
+    /**
+     * Rereads a block under the checkpoint lock, because the first read may have raced with a
+     * checkpoint that was writing the block.
+     */
     private synchronized byte[] readAgain(long number) throws IOException {
         byte[] held = held(number);
         if (held != null) {
@@ -343,8 +367,10 @@ final class BlockFile implements AutoCloseable {
             throw Fuse.corrupt(
                     path,
                     placeOf(number),
-                    raw.hasRemaining() ? "its end" : "block " + number + " with a wrong checksum",
-                    "a whole block");
+                    raw.hasRemaining()
+                            ? "the end of the file"
+                            : "block " + number + " with a wrong checksum",
+                    "a complete block with a valid checksum");
         }
         return raw.array();
     }
@@ -361,10 +387,10 @@ final class BlockFile implements AutoCloseable {
     }
 
     /**
-     * Blocks until everything written is on stable media.
+     * Blocks until all writes are on stable storage.
      *
-     * <p>Errors: {@link IOException}; after one for lack of room everything still waits, and the
-     * call can be repeated.
+     * @throws IOException on an I/O error; if the disk is full, the writes stay pending and the
+     *     call can be retried
      */
     void force() throws IOException {
         if (pending.isEmpty() && length == durableLength) {
@@ -376,7 +402,8 @@ final class BlockFile implements AutoCloseable {
             checkpoint();
         }
         journal.append(batch);
-        // In this order a concurrent reader finds each block in one of the two.
+        // Add before clearing, so that a concurrent reader always finds each block in one of the
+        // maps.
         journaled.putAll(pending);
         pending.clear();
         if (length < durableLength) {
@@ -386,7 +413,7 @@ final class BlockFile implements AutoCloseable {
         fileBytes = channel.size() + journal.allocated();
     }
 
-    /** Writes every journaled block to its place and begins a new round of the journal. */
+    /** Writes all journaled blocks in place, syncs them, and starts a new journal round. */
     void checkpoint() throws IOException {
         if (journaled.isEmpty() && journal.isFresh()) {
             return;
@@ -433,7 +460,8 @@ final class BlockFile implements AutoCloseable {
                     int tail = 0;
                     int longest = 0;
                     for (int at = 0; at + longest < BLOCK; ) {
-                        // A longer run from here would reach that far: look there first.
+                        // A longer run of zeros starting at this offset must include at + longest,
+                        // so scan backward from there.
                         int start = at + longest;
                         while (start >= at && block[start] == 0) {
                             start--;
@@ -460,13 +488,13 @@ final class BlockFile implements AutoCloseable {
         return batch.flip();
     }
 
-    /** Forgets what was written since the last force. */
+    /** Discards the writes since the last {@link #force}. */
     void discard() {
         pending.clear();
         length = durableLength;
     }
 
-    /** Closes the files; what waits is forgotten, what the journal has is applied when reopened. */
+    /** Closes the files and discards pending writes. The journal is replayed at the next open. */
     @Override
     public void close() throws IOException {
         closeAll(channel, null);

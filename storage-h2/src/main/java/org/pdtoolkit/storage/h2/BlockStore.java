@@ -10,14 +10,14 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * What an MVStore takes for its file: a {@link BlockFile}.
+ * Adapts a {@link BlockFile} to the file store interface of MVStore.
  *
- * <p>MVStore repairs a file that it finds inconsistent by going back to an older version, and
- * swallows errors of the file while it does. Here a file is never inconsistent, unless it is
- * damaged: so the first failure is kept, and each forced version carries MVStore's mark of a clean
- * shutdown, which {@link #requireCleanStart} demands when the file is opened.
+ * <p>MVStore repairs an inconsistent file by silently rolling back to an older version, and ignores
+ * I/O errors while doing so. A {@code BlockFile} is inconsistent only if it is corrupt, so such a
+ * rollback must be detected. This class records the first read failure, and every synced version
+ * carries MVStore's clean-shutdown mark. {@link #requireCleanStart} checks both after opening.
  *
- * <p>Thread: as {@link BlockFile}.
+ * <p>The threading rules of {@link BlockFile} apply.
  */
 final class BlockStore extends RandomAccessStore {
     private static final String CLEAN = "clean";
@@ -35,7 +35,7 @@ final class BlockStore extends RandomAccessStore {
         this.isNew = file.length() == 0;
     }
 
-    /** Fails unless MVStore has opened the newest version, having read what it asked for. */
+    /** Throws unless MVStore opened the newest version and all its reads succeeded. */
     void requireCleanStart() {
         if (failure != null) {
             throw failure;
@@ -47,12 +47,15 @@ final class BlockStore extends RandomAccessStore {
             throw Fuse.corrupt(
                     file.path(),
                     BlockFile.HEADER,
-                    "a store that was not left in order",
+                    "an MVStore without a matching clean-shutdown mark",
                     "version " + version);
         }
     }
 
-    /** Makes the store header name the newest version, and cuts off what lies behind the last. */
+    /**
+     * Writes the clean-shutdown mark with the newest version to the store header, and truncates the
+     * file after the last chunk.
+     */
     void markClean() {
         saveChunkLock.lock();
         try {
@@ -90,7 +93,7 @@ final class BlockStore extends RandomAccessStore {
         file.write(position, source);
     }
 
-    /** Bytes written in all since it was opened. */
+    /** Returns the total number of bytes written since the store was opened. */
     long bytesWritten() {
         return writeBytes.get();
     }
@@ -106,7 +109,10 @@ final class BlockStore extends RandomAccessStore {
         file.truncate(size);
     }
 
-    /** Old chunks are overwritten at once: until the force, the journal leaves them as they are. */
+    /**
+     * Returns 0, so that old chunks are reused immediately. This is safe because the journal keeps
+     * their old content intact until the next sync.
+     */
     @Override
     public int getDefaultRetentionTime() {
         return 0;
@@ -114,12 +120,12 @@ final class BlockStore extends RandomAccessStore {
 
     @Override
     public void open(String fileName, boolean readOnly, char[] encryptionKey) {
-        throw new UnsupportedOperationException("opened by its constructor");
+        throw new UnsupportedOperationException("a BlockStore is opened by its constructor");
     }
 
     @Override
     public BlockStore open(String fileName, boolean readOnly) {
-        throw new UnsupportedOperationException("opened by its constructor");
+        throw new UnsupportedOperationException("a BlockStore is opened by its constructor");
     }
 
     @Override

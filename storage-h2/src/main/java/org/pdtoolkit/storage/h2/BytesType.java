@@ -6,11 +6,14 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 import org.pdtoolkit.bytes.Bytes;
 
-/** {@link Bytes} as a key or value of a map: length, then the bytes; ordered unsigned. */
+/**
+ * The MVStore data type for {@link Bytes} keys and values. Encodes the length followed by the
+ * bytes, and compares as unsigned bytes.
+ */
 final class BytesType extends BasicDataType<Bytes> {
     static final BytesType INSTANCE = new BytesType();
 
-    /** Two objects beside the bytes. */
+    /** Approximate heap overhead of the two objects that hold the bytes. */
     private static final int OVERHEAD = 48;
 
     private BytesType() {}
@@ -25,7 +28,7 @@ final class BytesType extends BasicDataType<Bytes> {
         return bytes.size() + OVERHEAD;
     }
 
-    /** Sizes differ too much between one value and the next. */
+    /** Disables size estimation, because value sizes vary too much. */
     @Override
     public boolean isMemoryEstimationAllowed() {
         return false;

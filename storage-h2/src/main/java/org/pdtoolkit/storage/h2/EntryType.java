@@ -7,11 +7,11 @@ import org.h2.mvstore.type.BasicDataType;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.LogRecord;
 
-/** What a log entry is beside its index: term, kind, length, data. */
+/** The MVStore data type for log entries. Encodes the term, kind, data length and data. */
 final class EntryType extends BasicDataType<EntryType.Entry> {
     static final EntryType INSTANCE = new EntryType();
 
-    /** A value of the map whose key is the index. */
+    /** A log entry without its index, which is the map key. */
     record Entry(long term, int kind, Bytes data) {
         static Entry of(LogRecord entry) {
             return new Entry(entry.term(), entry.kind(), entry.data());
@@ -22,7 +22,7 @@ final class EntryType extends BasicDataType<EntryType.Entry> {
         }
     }
 
-    /** Three objects beside the data. */
+    /** Approximate heap overhead of the three objects that hold the data. */
     private static final int OVERHEAD = 80;
 
     private EntryType() {}
@@ -32,7 +32,7 @@ final class EntryType extends BasicDataType<EntryType.Entry> {
         return entry.data().size() + OVERHEAD;
     }
 
-    /** Sizes differ too much between one value and the next. */
+    /** Disables size estimation, because entry sizes vary too much. */
     @Override
     public boolean isMemoryEstimationAllowed() {
         return false;

@@ -17,24 +17,24 @@ import org.pdtoolkit.storage.support.Contract;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The Raft log in {@code log.h2}: a map from index to entry, and beside it one record.
+ * Stores the Raft log in {@code log.h2}, as a map of entries and one state record.
  *
  * <pre>
  * entries   index → term, kind, data
  * log       0     → term 8 | vote 8 | commit 8 | base index 8 | base term 8 | metadata
  * </pre>
  *
- * <p>Each call that writes is one durable version of both. Compaction moves the base at once and
- * removes the entries behind it a few with each later call. When there is no room, the store goes
- * back to its durable version.
+ * <p>Each write saves both maps as one durable MVStore version. Compaction moves the base
+ * immediately and removes the compacted entries incrementally during later writes. If the disk is
+ * full, the store rolls back to its last durable version.
  *
- * <p>Thread: one owner.
+ * <p>Not thread-safe: a single owner thread makes all calls.
  */
 final class H2LogStore implements LogStore {
     private static final long RECORD = 0;
     private static final int METADATA = 40;
 
-    /** Compacted entries removed with each call. */
+    /** Maximum number of compacted entries removed per write. */
     private static final int REMOVED_PER_CALL = 1024;
 
     private final VersionedStore store;
@@ -46,7 +46,7 @@ final class H2LogStore implements LogStore {
     private long last;
     private long lowestStored;
 
-    /** Everything of the log but its entries. */
+    /** The state of the log other than its entries. */
     private record Log(Bytes metadata, HardState hard, long base, long baseTerm) {
         static final Log NEW = new Log(null, HardState.EMPTY, 0, 0);
 
@@ -106,10 +106,10 @@ final class H2LogStore implements LogStore {
     public void initialize(Bytes metadata) {
         fuse.check();
         if (log.metadata() != null) {
-            throw new IllegalStateException("log is already initialised");
+            throw new IllegalStateException("log is already initialized");
         }
         if (metadata == null) {
-            throw new IllegalArgumentException("metadata is missing");
+            throw new IllegalArgumentException("log metadata must not be null");
         }
         write(new Log(metadata, HardState.EMPTY, 0, 0), 0, () -> {});
     }
@@ -204,12 +204,12 @@ final class H2LogStore implements LogStore {
     public void reset(long index, long term, HardState state) {
         requireInitialised();
         if (index < 0) {
-            throw new IllegalArgumentException("base index " + index);
+            throw new IllegalArgumentException("base index must not be negative: " + index);
         }
         write(new Log(log.metadata(), state, index, term), index, entries::clear);
     }
 
-    /** One durable version; on an error nothing has changed. */
+    /** Applies a change and saves it as one durable version. On failure the log is unchanged. */
     private void write(Log next, long newLast, Runnable change) {
         try {
             change.run();
@@ -228,7 +228,10 @@ final class H2LogStore implements LogStore {
         last = newLast;
     }
 
-    /** Returns the lowest index that may still be stored. */
+    /**
+     * Removes a bounded number of compacted entries and returns the lowest index that may still be
+     * stored.
+     */
     private long removeCompacted(long base) {
         long until = Math.min(base + 1, lowestStored + REMOVED_PER_CALL);
         for (long i = lowestStored; i < until; i++) {
@@ -240,16 +243,16 @@ final class H2LogStore implements LogStore {
     private void requireInitialised() {
         fuse.check();
         if (log.metadata() == null) {
-            throw new IllegalStateException("log is not initialised");
+            throw new IllegalStateException("log is not initialized; call initialize first");
         }
     }
 
-    /** Lets go of the files; the log is durable at any time. Errors: FAILED. */
+    /** Checkpoints and closes the files. Every write is already durable. */
     void close() {
         store.close();
     }
 
-    /** Lets go of the files without writing. */
+    /** Closes the files without writing. */
     void abandon() {
         store.closeFile();
     }

@@ -7,11 +7,11 @@ import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.support.NumberOption;
 
 /**
- * Configuration of this backend.
+ * The options of the H2 backend.
  *
- * @param cacheBytes bound of the pages of the applied state kept in memory
- * @param journalBytes size of the journal of each file
- * @param compactBytes garbage below this is never collected
+ * @param cacheBytes maximum size of the page cache for the applied state
+ * @param journalBytes size of each file's journal
+ * @param compactBytes minimum amount of garbage before a file is compacted
  */
 record H2Options(long cacheBytes, long journalBytes, long compactBytes) {
     private static final NumberOption CACHE =
@@ -20,7 +20,7 @@ record H2Options(long cacheBytes, long journalBytes, long compactBytes) {
                     32 << 20,
                     1 << 20,
                     1L << 40,
-                    "Bytes of the applied state kept in memory");
+                    "Size in bytes of the page cache for the applied state");
     private static final NumberOption JOURNAL =
             new NumberOption(
                     "journal-bytes",
@@ -34,7 +34,7 @@ record H2Options(long cacheBytes, long journalBytes, long compactBytes) {
                     16 << 20,
                     4 << 10,
                     1L << 40,
-                    "Garbage in bytes below which no file is compacted");
+                    "Minimum bytes of garbage before a file is compacted");
 
     private static final List<NumberOption> ALL = List.of(CACHE, JOURNAL, COMPACT);
 
@@ -42,7 +42,12 @@ record H2Options(long cacheBytes, long journalBytes, long compactBytes) {
         return ALL.stream().map(NumberOption::declared).toList();
     }
 
-    /** Errors: {@link StorageException.Incompatible} that names every problem at once. */
+    /**
+     * Parses and validates the options.
+     *
+     * @throws StorageException.Incompatible if any option is unknown or invalid; the message lists
+     *     all problems
+     */
     static H2Options parse(Map<String, String> texts) {
         long[] values = NumberOption.read(H2StorageProvider.NAME, ALL, texts);
         return new H2Options(values[0], values[1], values[2]);

@@ -19,7 +19,7 @@ import org.pdtoolkit.storage.support.Contract;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The applied state in {@code state.h2}: a map for each space, and beside them one record.
+ * Stores the applied state in {@code state.h2}, as one map per key space and one state record.
  *
  * <pre>
  * space.1.G   HISTORY of generation G: key → value
@@ -28,13 +28,13 @@ import org.pdtoolkit.storage.support.Fuse;
  * state       0 → applied index 8 | applied term 8 | generation 8 | encoded members
  * </pre>
  *
- * <p>A commit changes the maps in memory; a version is saved when the changes grow large, and by
- * {@link #sync}. A replacement fills maps of the next generation, a bounded version at a time,
- * which nobody sees until the last version names that generation; maps of other generations are
- * removed.
+ * <p>A commit changes the maps in memory. An MVStore version is saved by {@link #sync} or when the
+ * unsaved changes grow large. {@link #replace} fills the maps of the next generation, saving in
+ * bounded steps. The new maps stay invisible until the final save switches the state record to that
+ * generation; the maps of other generations are then removed.
  *
- * <p>Thread: one owner; {@link #view}, {@link #applied}, {@link #durableIndex} and {@link #usage}
- * by anyone.
+ * <p>A single owner thread writes. Any thread may call {@link #view}, {@link #applied}, {@link
+ * #durableIndex} and {@link #usage}.
  */
 final class H2OrderedStore implements OrderedStore {
     private static final long RECORD = 0;
@@ -48,7 +48,7 @@ final class H2OrderedStore implements OrderedStore {
     private volatile Image image;
     private volatile long durableIndex;
 
-    /** What a view shows. */
+    /** The applied state and the B-tree roots that a view reads. */
     record Image(AppliedState applied, Map<Space, RootReference<Bytes, Bytes>> roots) {}
 
     private H2OrderedStore(VersionedStore store, Fuse fuse) {
@@ -107,7 +107,7 @@ final class H2OrderedStore implements OrderedStore {
         return "space." + space.id() + "." + (space == Space.REGIONS ? 0 : generation);
     }
 
-    /** What a replacement has left behind. */
+    /** Removes the maps left by a finished or interrupted {@link #replace}. */
     private void removeOtherGenerations() {
         for (String name : store.store().getMapNames()) {
             boolean current = false;
@@ -115,7 +115,7 @@ final class H2OrderedStore implements OrderedStore {
                 current |= name.equals(name(space, generation));
             }
             if (name.startsWith("space.") && !current) {
-                // Opened with its types first: MVStore would take others.
+                // Open the map with explicit data types, or MVStore would use its defaults.
                 store.store().removeMap(store.map(name, BytesType.INSTANCE, BytesType.INSTANCE));
             }
         }
@@ -128,8 +128,8 @@ final class H2OrderedStore implements OrderedStore {
     }
 
     /**
-     * Registered first: from then on no page is given away that is in use now or later, so the
-     * image may be of any moment after.
+     * Registers the reader before reading {@code image}. After registration, MVStore frees no page
+     * of the current or any later version, so any image read afterwards is safe.
      */
     @Override
     public View view() {
@@ -150,7 +150,7 @@ final class H2OrderedStore implements OrderedStore {
         fuse.check();
         Contract.requireForward(image.applied(), applied);
         if (store.wantsSave()) {
-            save(); // before the batch, so that FULL refuses it as a whole
+            save(); // Save first, so that a full disk rejects the whole batch.
         }
         try {
             for (Batch.Write write : batch.writes()) {
@@ -232,17 +232,17 @@ final class H2OrderedStore implements OrderedStore {
         return new Usage(store.liveBytes(), store.bytesOnDisk());
     }
 
-    /** Makes everything durable that is committed. Errors: FULL, FAILED. */
+    /** Makes all committed data durable. */
     void flush() {
         save();
     }
 
-    /** Lets go of the files. Errors: FAILED. */
+    /** Checkpoints and closes the files. */
     void close() {
         store.close();
     }
 
-    /** Lets go of the files without writing. */
+    /** Closes the files without writing. */
     void abandon() {
         store.closeFile();
     }

@@ -20,18 +20,19 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Snapshots in {@code snapshots.h2}: a map of the published ones, and one of their parts.
+ * Stores snapshots in {@code snapshots.h2}, as a map of published snapshots and a map of their
+ * parts.
  *
  * <pre>
  * published   index 8 | term 8     → serial 8 | bytes 8 | parts 4
- * parts       serial 8 | number 4  → content, 64 KiB but for the last
+ * parts       serial 8 | number 4  → content, 64 KiB except for the last part
  * </pre>
  *
- * <p>Numbers are big endian, so the last key published is that of the newest. Parts are saved in
- * bounded steps while they are written; the version that holds the published row makes them a
- * snapshot. Parts of a serial that is not published are what a crash left, and are removed.
+ * <p>Keys are big endian, so the last key in {@code published} is the newest snapshot. Parts are
+ * saved in bounded steps as they are written, and the snapshot becomes visible when its {@code
+ * published} row is saved. Parts without such a row were left by a crash and are removed at open.
  *
- * <p>Thread: any; one writer at a time.
+ * <p>Thread-safe, but only one writer may be open at a time.
  */
 final class H2SnapshotStore implements SnapshotStore {
     private static final int PART_BYTES = 64 << 10;
@@ -65,7 +66,7 @@ final class H2SnapshotStore implements SnapshotStore {
     private void removeUnpublished() {
         Set<Long> serials = new HashSet<>();
         published.values().forEach(row -> serials.add(Row.decode(row).serial()));
-        // Keys alone, from one serial to the next: the content is not read.
+        // Skip from one serial to the next by key, without reading the content.
         for (Bytes key = parts.firstKey(); key != null; ) {
             long serial = key.asByteBuffer().getLong();
             nextSerial = Math.max(nextSerial, serial + 1);
@@ -85,7 +86,7 @@ final class H2SnapshotStore implements SnapshotStore {
         }
     }
 
-    /** Value of a published row. */
+    /** A value in the {@code published} map. */
     private record Row(long serial, long bytes, int parts) {
         Bytes encode() {
             ByteBuffer row = ByteBuffer.allocate(20);
@@ -138,7 +139,8 @@ final class H2SnapshotStore implements SnapshotStore {
         try {
             Bytes row = published.get(rowKey(id.index(), id.term()));
             if (row == null) {
-                throw new IllegalArgumentException("no snapshot " + id + ": it was deleted");
+                throw new IllegalArgumentException(
+                        "snapshot " + id + " does not exist; it may have been deleted");
             }
             return new PartStream(Row.decode(row));
         } catch (RuntimeException e) {
@@ -150,7 +152,8 @@ final class H2SnapshotStore implements SnapshotStore {
     public synchronized void retain(int count) {
         fuse.check();
         if (count < 0) {
-            throw new IllegalArgumentException("count " + count);
+            throw new IllegalArgumentException(
+                    "number of snapshots to retain must not be negative: " + count);
         }
         Map<Bytes, Bytes> removed = new HashMap<>();
         try {
@@ -170,12 +173,12 @@ final class H2SnapshotStore implements SnapshotStore {
         }
     }
 
-    /** Lets go of the files; parts of what was being written go at the next open. */
+    /** Closes the files. The parts of an unfinished snapshot are removed at the next open. */
     void close() {
         store.close();
     }
 
-    /** Lets go of the files without writing. */
+    /** Closes the files without writing. */
     void abandon() {
         store.closeFile();
     }
@@ -234,7 +237,7 @@ final class H2SnapshotStore implements SnapshotStore {
         private void requireOpen() {
             fuse.check();
             if (!open) {
-                throw new IllegalStateException("snapshot is published or discarded");
+                throw new IllegalStateException("snapshot is already published or discarded");
             }
         }
 
@@ -313,7 +316,10 @@ final class H2SnapshotStore implements SnapshotStore {
         }
     }
 
-    /** The parts as they are now; they stay until it is closed. */
+    /**
+     * Reads a snapshot from the current MVStore version, which stays pinned until the stream is
+     * closed.
+     */
     private final class PartStream extends InputStream {
         private final MVStore.TxCounter usage = store.store().registerVersionUsage();
         private final RootReference<Bytes, Bytes> root = parts.getRoot();
@@ -328,7 +334,7 @@ final class H2SnapshotStore implements SnapshotStore {
             this.cursor = new Cursor<>(root, partKey(row.serial(), 0), null);
         }
 
-        /** Whether there is a byte left in the part at hand. */
+        /** Loads the next part if necessary and returns whether any bytes remain. */
         private boolean advance() {
             while (!part.hasRemaining() && next < row.parts()) {
                 fuse.check();

@@ -14,7 +14,7 @@ import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
 
 /**
- * One open data directory.
+ * An open data directory of the H2 backend.
  *
  * <pre>
  * LOCK, FORMAT     see {@link DataDirectory}
@@ -22,22 +22,25 @@ import org.pdtoolkit.storage.support.RegionFiles;
  * state.h2         applied state, see {@link H2OrderedStore}
  * snapshots.h2     snapshots, see {@link H2SnapshotStore}
  * *.h2.journal     see {@link BlockFile}
- * regions/         region metadata, see {@link RegionFiles}; not there before it is written
+ * regions/         region metadata, see {@link RegionFiles}; created by the first write
  * </pre>
  *
- * The stores have nothing in common but the directory, since different threads own them.
+ * <p>Each store has its own files, because different threads own the stores.
  */
 final class H2Storage implements Storage {
     static final String LOG = "log.h2";
     static final String STATE = "state.h2";
     static final String SNAPSHOTS = "snapshots.h2";
 
-    /** Version 1 is the first; a directory without FORMAT must not hold a file of ours. */
+    /** Version 1 is the only format, so there are no migrations. */
     private static final DataDirectory.Formats FORMATS =
             new DataDirectory.Formats(
                     H2StorageProvider.NAME, List.of(), H2Storage::unmarkedVersion);
 
-    /** Entries and snapshots are mostly read in order, so a small cache serves them. */
+    /**
+     * Maximum cache size for the log. Entries and snapshots are mostly read sequentially, so small
+     * caches suffice.
+     */
     private static final long SMALL_CACHE_MAX = 4 << 20;
 
     private static final long CACHE_UNIT = 1 << 20;
@@ -138,7 +141,7 @@ final class H2Storage implements Storage {
                 ordered.flush();
             }
         } catch (StorageException.Full e) {
-            throw e; // before anything is released
+            throw e; // The storage stays open, so close can be retried.
         } catch (RuntimeException e) {
             failure = e;
         }

@@ -11,16 +11,17 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * The backend {@code h2}: three stores of versioned B-trees, the applied state not bound by memory.
+ * The {@code h2} backend, which uses three MVStores (versioned B-trees). The applied state may be
+ * larger than memory.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class H2StorageProvider implements StorageProvider {
     static final String NAME = "h2";
 
     private final BlockFile.Opener opener;
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates a provider. Called by {@link java.util.ServiceLoader}. */
     public H2StorageProvider() {
         this(DurableFiles::open);
     }

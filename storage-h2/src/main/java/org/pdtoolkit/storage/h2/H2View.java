@@ -13,10 +13,10 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * A picture of the applied state: the roots of its B-trees. While it is open, MVStore gives away no
- * page that can be reached from them.
+ * A point-in-time view of the applied state, which holds the roots of its B-trees. While the view
+ * is open, MVStore frees no page reachable from those roots.
  *
- * <p>Thread: any; closing once.
+ * <p>Any thread may read, but only one may close the view.
  */
 final class H2View implements OrderedStore.View {
     private final VersionedStore store;
@@ -90,7 +90,9 @@ final class H2View implements OrderedStore.View {
         }
     }
 
-    /** MVStore's bounds are inclusive, ours end before {@code until}. */
+    /**
+     * Adapts an MVStore cursor, whose bounds are inclusive, to the exclusive bound {@code until}.
+     */
     private final class Scan implements Iterator<OrderedStore.Pair> {
         private final Cursor<Bytes, Bytes> cursor;
         private final Bytes until;

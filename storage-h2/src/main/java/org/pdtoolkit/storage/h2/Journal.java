@@ -7,36 +7,40 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The journal of a {@link BlockFile}: batches of bytes, each durable as a whole or not at all.
+ * The write-ahead journal of a {@link BlockFile}. Stores batches of bytes, each atomically and
+ * durably.
  *
- * <p>A batch is cut into sectors of 512 bytes, which stand one behind the other:
+ * <p>A batch is split into consecutive 512-byte sectors:
  *
  * <pre>
  *   0  crc32c 4    of the salt, the sector's number in the file, and bytes 4..512
  *   4  index 4     of the sector in its batch
- *   8  count 4     sectors of the batch, at least 2
- *  12  round 8     number of the batch that began this round
+ *   8  count 4     sectors in the batch, at least 2
+ *  12  round 8     number of the first batch of this round
  *  20  number 8    of the batch; consecutive within a round
- *  28  payload 484 the batch's bytes, then zeros
+ *  28  payload 484 the batch's bytes, padded with zeros
  * </pre>
  *
- * <p>A <em>round</em> begins at the start of the file, over what the round before left there, once
- * the block file holds everything of the round before. Its first batch, the <em>mark</em>, says how
- * long the block file is then. Only the newest round counts. Space is made ahead of the batches as
- * zeros, up to the size of the journal, so that a batch usually costs one write and one force; a
- * batch that is larger makes the file longer until the next round.
+ * <p>A <em>round</em> is the sequence of batches between two checkpoints. Each round overwrites the
+ * previous one from the start of the file, and only the newest round is valid. Its first batch, the
+ * checkpoint <em>mark</em>, records the length of the block file. Space is preallocated with zeros
+ * up to the journal size, so a batch usually costs one write and one fsync. A larger batch extends
+ * the file until the next round.
  *
- * <p>Thread: one owner.
+ * <p>Not thread-safe: a single owner thread makes all calls.
  */
 final class Journal implements AutoCloseable {
     static final int SECTOR = 512;
     static final int HEADER = 28;
     static final int PAYLOAD = SECTOR - HEADER;
 
-    /** So that a write torn inside its first sector leaves a second one as it was. */
+    /**
+     * Minimum sectors per batch, so that a write torn in its first sector leaves an untouched
+     * second sector as evidence.
+     */
     private static final int SECTORS_MIN = 2;
 
-    /** Zeros written ahead at once. */
+    /** Maximum number of zero bytes to preallocate at a time. */
     private static final int ALLOCATION_UNIT_MAX = 256 << 10;
 
     private final Path path;
@@ -51,8 +55,8 @@ final class Journal implements AutoCloseable {
     private boolean unusable;
 
     /**
-     * @param found what {@link JournalScan} saw in the file
-     * @param bytes size up to which a round grows
+     * @param found the result of scanning the file with {@link JournalScan}
+     * @param bytes maximum size of a round
      */
     Journal(Path path, FileChannel channel, long salt, long bytes, JournalScan.Found found)
             throws IOException {
@@ -75,12 +79,15 @@ final class Journal implements AutoCloseable {
         return allocated;
     }
 
-    /** Whether a batch can follow in this round without making the file longer than it should. */
+    /**
+     * Returns whether a batch of this size can be appended to the current round within the journal
+     * size.
+     */
     boolean hasRoomFor(int payloadBytes) {
         return !unusable && tail + sectors(payloadBytes) * (long) SECTOR <= bytes;
     }
 
-    /** Whether the round holds nothing but its mark. */
+    /** Returns whether the current round contains only its checkpoint mark. */
     boolean isFresh() {
         return !unusable && number == round;
     }
@@ -90,18 +97,19 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Writes a batch and blocks until it is on stable media.
+     * Appends a batch and blocks until it is on stable storage.
      *
-     * <p>Errors: {@link IOException}; when that was for lack of room, nothing counts of the batch,
-     * and a new round must begin before the next one unless {@link #hasRoomFor} says otherwise.
+     * @throws IOException on an I/O error. If the disk is full, the batch has no effect, and the
+     *     caller must start a new round unless {@link #hasRoomFor} returns true.
      */
     void append(ByteBuffer payload) throws IOException {
         if (unusable) {
-            throw new IllegalStateException(path + ": the round ended");
+            throw new IllegalStateException(
+                    path + ": cannot append to the journal until a new round is started");
         }
         int sectors = sectors(payload.remaining());
         allocate(tail + sectors * (long) SECTOR);
-        unusable = true; // until it is known that no half of this batch is left
+        unusable = true; // Stays set if the write fails and leaves a partial batch.
         write(payload, sectors, number + 1);
         channel.force(false);
         number++;
@@ -109,7 +117,7 @@ final class Journal implements AutoCloseable {
         unusable = false;
     }
 
-    /** Begins a round with its mark: whatever the journal held counts no more. */
+    /** Starts a new round with the given checkpoint mark, invalidating all earlier batches. */
     void startRound(ByteBuffer mark) throws IOException {
         int sectors = sectors(mark.remaining());
         allocate(sectors * (long) SECTOR);
@@ -122,7 +130,8 @@ final class Journal implements AutoCloseable {
         tail = sectors * (long) SECTOR;
         unusable = false;
         if (allocated > bytes) {
-            // After the force: a cut journal of the old round must never be taken for a whole one.
+            // Truncate only after the sync, so that a truncated old round is never mistaken for a
+            // complete one.
             channel.truncate(bytes);
             allocated = bytes;
         }
@@ -156,7 +165,7 @@ final class Journal implements AutoCloseable {
         BlockFile.writeFully(channel, out, tail);
     }
 
-    /** Checksum of the sector that starts at {@code at} of {@code bytes}. */
+    /** Returns the checksum of the sector at offset {@code at} in {@code bytes}. */
     static int crc(long salt, long sector, byte[] bytes, int at) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(16).putLong(salt).putLong(sector).flip());

@@ -9,29 +9,29 @@ import java.util.List;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Reads a {@link Journal} and decides what a batch that is not whole means.
+ * Reads a {@link Journal} and classifies an incomplete batch as a torn write or as corruption.
  *
- * <p>A crash leaves each sector of an unforced batch either written or as it was: zeros, missing,
- * or of an earlier round. A batch is forced before the next one is written. So a batch that is not
- * whole is <em>torn</em>, was never acknowledged, and is skipped, only if both hold: (1) some
- * sector of it reads as it was; (2) no later batch of its round is there. Everything else is damage
- * and is refused. What stands behind the end of the newest round is of no account.
+ * <p>After a crash, each sector of an unsynced batch is either written or unchanged (zeros,
+ * missing, or from an earlier round). Each batch is synced before the next is written. An
+ * incomplete batch is therefore <em>torn</em> only if (1) one of its sectors is unchanged, and (2)
+ * no later batch of its round exists. A torn batch was never acknowledged and is skipped. Anything
+ * else is reported as corruption. Data after the end of the newest round is ignored.
  */
 final class JournalScan {
     /**
-     * What the journal holds.
+     * The result of a scan.
      *
-     * @param batches of the newest round in order, the mark first; none in a new journal or when
-     *     the mark is torn
+     * @param batches the batches of the newest round in order, starting with the checkpoint mark;
+     *     empty in a new journal or if the mark is torn
      * @param round number of the newest round, 0 in a new journal
-     * @param lastNumber highest number of any batch, torn ones included
-     * @param tail where the next batch goes
-     * @param torn whether something unusable stands there
+     * @param lastNumber highest batch number, including torn batches
+     * @param tail file offset for the next batch
+     * @param torn whether there is a torn batch at {@code tail}
      */
     record Found(List<ByteBuffer> batches, long round, long lastNumber, long tail, boolean torn) {}
 
     private enum Kind {
-        /** Zeros, or beyond the end of the file. */
+        /** The sector is all zeros or beyond the end of the file. */
         EMPTY,
         VALID,
         BROKEN
@@ -78,7 +78,7 @@ final class JournalScan {
                 throw Fuse.corrupt(
                         path,
                         at * (long) Journal.SECTOR,
-                        "batch " + numberOf(next) + " of a later write behind it",
+                        "batch " + numberOf(next) + " out of sequence",
                         "batch " + expected);
             }
             int count = countOf(next);
@@ -127,14 +127,17 @@ final class JournalScan {
         return sector < sectors && kinds[sector] == Kind.VALID && roundOf(sector) == round;
     }
 
-    /** As it was before the round came here. */
+    /** Returns whether the newest round has not written this sector. */
     private boolean isOld(int sector) {
         return sector >= sectors
                 || kinds[sector] == Kind.EMPTY
                 || kinds[sector] == Kind.VALID && roundOf(sector) < round;
     }
 
-    /** The first sector of the newest round at or behind {@code from}, -1 if there is none. */
+    /**
+     * Returns the first sector of the newest round at or after {@code from}, or -1 if there is
+     * none.
+     */
     private int firstOfRound(int from) {
         for (int i = from; i < sectors; i++) {
             if (isOfRound(i)) {
@@ -168,12 +171,15 @@ final class JournalScan {
                     path,
                     where * (long) Journal.SECTOR,
                     "a sector with a wrong checksum",
-                    "a sector of batch " + number + ", which was complete");
+                    "a valid sector of batch " + number + ", which was completely written");
         }
         return false;
     }
 
-    /** The round ends here; the next batch may have been torn before a sector of it was whole. */
+    /**
+     * Ends the scan at sector {@code at}. The next batch may have been torn before any of its
+     * sectors was complete.
+     */
     private Found end(int at) {
         boolean first = at < sectors && kinds[at] == Kind.BROKEN;
         boolean second = at + 1 < sectors && kinds[at + 1] == Kind.BROKEN;
@@ -182,7 +188,7 @@ final class JournalScan {
                     path,
                     at * (long) Journal.SECTOR,
                     "sectors with wrong checksums",
-                    "a batch, or what was there before it");
+                    "a valid batch, zeros, or sectors of an earlier round");
         }
         long tail = at * (long) Journal.SECTOR;
         return new Found(batches, round, lastNumber, tail, first || second);

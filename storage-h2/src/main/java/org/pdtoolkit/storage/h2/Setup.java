@@ -3,8 +3,8 @@ package org.pdtoolkit.storage.h2;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * What the three stores of one storage share.
+ * The objects shared by the three stores of one storage.
  *
- * @param opener how files are opened; tests open some that cheat
+ * @param opener opens the files; tests use it to inject faults
  */
 record Setup(H2Options options, BlockFile.Opener opener, Fuse fuse) {}

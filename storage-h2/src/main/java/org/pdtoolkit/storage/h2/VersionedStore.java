@@ -16,14 +16,14 @@ import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * An MVStore in a {@link BlockFile}: what its maps hold at a {@link #save} is durable together.
+ * An MVStore on a {@link BlockFile}. {@link #save} makes the contents of all its maps durable
+ * atomically.
  *
- * <p>It has no thread of its own and saves nothing by itself. Space of old versions is used again
- * as soon as no reader needs them; what then is garbage inside of chunks that are still in use is
- * collected by a bounded piece of work with each save, while the file is larger than twice its live
- * data and {@code compact-bytes}.
+ * <p>There is no background thread and no auto-commit. The space of old versions is reused as soon
+ * as no reader needs them. While the file is larger than twice its live data plus {@code
+ * compact-bytes}, saves also do a bounded amount of garbage collection in partly live chunks.
  *
- * <p>Thread: one owner; maps are read by anyone.
+ * <p>A single owner thread writes. Any thread may read the maps.
  */
 final class VersionedStore {
     private static final int PAGE_BYTES = 4096;
@@ -31,10 +31,13 @@ final class VersionedStore {
     private static final int GARBAGE_FACTOR = 2;
     private static final int FILL_RATE = 90;
 
-    /** Garbage is looked for when this share of {@code compact-bytes} has been written, */
+    /** Garbage is checked each time {@code compact-bytes} / SLICES bytes have been written. */
     private static final int SLICES = 16;
 
-    /** and this many times as much is rewritten, so that collection catches up. */
+    /**
+     * Each collection rewrites this multiple of the bytes written since the last check, so that it
+     * keeps up.
+     */
     private static final int SLICE_FACTOR = 2;
 
     private final BlockFile file;
@@ -54,11 +57,11 @@ final class VersionedStore {
     }
 
     /**
-     * Opens the file and what keeps its data in there, both or nothing.
+     * Opens the file and builds a store on it. Closes the file again if either step fails.
      *
-     * <p>Errors: CORRUPT, INCOMPATIBLE, FULL, FAILED.
-     *
-     * @param loader makes the store of data, and reads what that needs
+     * @param loader creates the store and loads its initial state
+     * @throws StorageException if the file is corrupt or incompatible, the disk is full, or I/O
+     *     fails
      */
     static <T> T open(Path path, Setup setup, long cacheBytes, Function<VersionedStore, T> loader) {
         BlockFile file;
@@ -88,7 +91,7 @@ final class VersionedStore {
         config.put("cacheSize", (int) (cacheBytes >> 20));
         config.put("pageSplitSize", PAGE_BYTES);
         blocks = new BlockStore(file, config, fuse);
-        blocks.releaseWriteBuffer(new WriteBuffer(WRITE_BUFFER_BYTES)); // H2's first has 1 MiB
+        blocks.releaseWriteBuffer(new WriteBuffer(WRITE_BUFFER_BYTES)); // H2's default is 1 MiB.
         try {
             store =
                     new MVStore.Builder()
@@ -110,7 +113,7 @@ final class VersionedStore {
         return file.path();
     }
 
-    /** For versions: registering readers, removing maps. */
+    /** Returns the underlying MVStore, for registering readers and removing maps. */
     MVStore store() {
         return store;
     }
@@ -119,21 +122,22 @@ final class VersionedStore {
         return store.openMap(name, new MVMap.Builder<K, V>().keyType(keys).valueType(values));
     }
 
-    /** Bytes that a {@link #save} would have to write, about. */
+    /** Returns the approximate number of bytes that {@link #save} would write. */
     long unsavedBytes() {
         return store.getUnsavedMemory() + file.pendingBytes();
     }
 
-    /** Whether {@link #unsavedBytes} should be saved before there is more. */
+    /** Returns whether the caller should save before making more changes. */
     boolean wantsSave() {
         return unsavedBytes() > options.journalBytes() / 2 || file.pendingBytes() > 0;
     }
 
     /**
-     * Makes everything that the maps hold durable, in one step.
+     * Atomically makes the contents of all maps durable.
      *
-     * <p>Errors: FULL (nothing is durable of it, all is kept and goes with the next call), FAILED,
-     * CORRUPT.
+     * @throws StorageException.Full if the disk is full; the changes stay in memory for the next
+     *     call
+     * @throws StorageException if I/O fails or the file is corrupt
      */
     void save() {
         try {
@@ -150,7 +154,10 @@ final class VersionedStore {
         }
     }
 
-    /** A version of its own, since it is not what the caller wants to be durable. */
+    /**
+     * Collects garbage if needed. Uses a separate version, so that the caller's data is durable
+     * regardless of the outcome.
+     */
     private void collectGarbage() throws IOException {
         long since = blocks.bytesWritten() - writtenAtLook;
         if (since < options.compactBytes() / SLICES) {
@@ -165,11 +172,10 @@ final class VersionedStore {
     }
 
     /**
-     * Rewrites about so many bytes, whatever the share of garbage; for what is saved.
+     * Rewrites about {@code bytes} bytes of saved data, regardless of the amount of garbage.
      *
-     * <p>Errors: FULL, FAILED, CORRUPT.
-     *
-     * @return whether that has helped, and more may
+     * @return whether the call made progress, so that another call may reclaim more
+     * @throws StorageException if the disk is full, I/O fails or the file is corrupt
      */
     boolean reclaim(long bytes) {
         try {
@@ -186,7 +192,7 @@ final class VersionedStore {
         }
     }
 
-    /** Returns whether there was something to rewrite. */
+    /** Compacts about {@code bytes} bytes and returns whether any chunk needed rewriting. */
     private boolean rewrite(int bytes) throws IOException {
         boolean found = store.compact(FILL_RATE, bytes);
         if (found) {
@@ -203,7 +209,7 @@ final class VersionedStore {
             if (!DurableFiles.isOutOfSpace(file.path(), 0, e)) {
                 throw e;
             }
-            // What the caller saved is durable; this waits for the next save.
+            // The disk is full, but the caller's data is durable. The next save retries this write.
         }
         return found;
     }
@@ -212,14 +218,14 @@ final class VersionedStore {
         return file.length() / 100 * blocks.getFillRate() / 100 * blocks.getChunksFillRate();
     }
 
-    /** Goes back to what is durable; every map has to be opened again. */
+    /** Rolls back to the last durable version. The caller must reopen all maps. */
     void discard() {
         try {
             store.closeImmediately();
             file.discard();
             start();
         } catch (RuntimeException e) {
-            throw broken("going back", e);
+            throw broken("rolling back", e);
         }
     }
 
@@ -232,9 +238,9 @@ final class VersionedStore {
     }
 
     /**
-     * Lets go of the files; what is not saved is forgotten.
+     * Checkpoints and closes the files, discarding unsaved changes.
      *
-     * <p>Errors: FAILED (released all the same).
+     * @throws StorageException.Failed on an I/O error; the files are still closed
      */
     void close() {
         try {
@@ -245,14 +251,14 @@ final class VersionedStore {
             if (!DurableFiles.isOutOfSpace(file.path(), 0, e)) {
                 throw fuse.fail("write", file.path(), e);
             }
-            // The journal has it: the next open goes on from there.
+            // The disk is full, but the journal holds the data and the next open replays it.
         } finally {
             store.closeImmediately();
             closeFile();
         }
     }
 
-    /** Lets go of the files without writing. */
+    /** Closes the files without writing. */
     void closeFile() {
         try {
             file.close();
@@ -261,7 +267,9 @@ final class VersionedStore {
         }
     }
 
-    /** Sorts an error of H2 or of the file below it. */
+    /**
+     * Translates an exception from H2 or the block file into the exception that the SPI specifies.
+     */
     RuntimeException translate(String action, RuntimeException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof StorageException sorted) {
@@ -282,12 +290,16 @@ final class VersionedStore {
             case DataUtils.ERROR_FILE_CORRUPT,
                     DataUtils.ERROR_CHUNK_NOT_FOUND,
                     DataUtils.ERROR_READING_FAILED ->
-                    Fuse.corrupt(file.path(), BlockFile.HEADER, e.getMessage(), "a sound store");
+                    Fuse.corrupt(
+                            file.path(), BlockFile.HEADER, e.getMessage(), "a consistent MVStore");
             default -> fuse.fail(action, file.path(), new IOException(e));
         };
     }
 
-    /** As {@link #translate}, for a change that may be half done: nothing more is accepted. */
+    /**
+     * Like {@link #translate}, but for a change that may be partly applied: unless the disk is
+     * merely full, also makes all later calls fail.
+     */
     RuntimeException broken(String action, RuntimeException e) {
         RuntimeException translated = translate(action, e);
         if (!(translated instanceof StorageException.Full) && !fuse.blown()) {

@@ -17,7 +17,7 @@ import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** What a {@link BlockFile} promises, whoever uses it. */
+/** Tests the guarantees of {@link BlockFile} independently of MVStore. */
 class BlockFileTest {
     private static final int BLOCK = BlockFile.BLOCK;
     private static final long JOURNAL_BYTES = 16 << 10;
@@ -28,7 +28,7 @@ class BlockFileTest {
         return BlockFile.open(on.path("/file"), JOURNAL_BYTES, DurableFiles::open);
     }
 
-    /** Content without zeros, different for each seed. */
+    /** Returns blocks without zero bytes that differ for each seed. */
     private static byte[] content(int seed, int blocks) {
         byte[] content = new byte[blocks * BLOCK];
         new Random(seed).nextBytes(content);
@@ -50,7 +50,7 @@ class BlockFileTest {
     void blocksOfEveryPatternOfZerosComeBack() throws IOException {
         byte[] all = new byte[8 * BLOCK];
         all[BLOCK] = 1; // the first byte of block 1
-        all[3 * BLOCK - 1] = 2; // the last of block 2
+        all[3 * BLOCK - 1] = 2; // the last byte of block 2
         System.arraycopy(content(1, 1), 0, all, 3 * BLOCK, BLOCK);
         all[4 * BLOCK + 100] = 3;
         all[4 * BLOCK + 4000] = 4;

@@ -8,7 +8,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/** A channel that passes everything on; the cheats of the tests change some of it. */
+/** A forwarding channel whose subclasses inject bugs by overriding methods. */
 class ForwardingChannel extends FileChannel {
     final FileChannel real;
 

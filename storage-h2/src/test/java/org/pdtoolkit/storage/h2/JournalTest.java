@@ -19,7 +19,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
-/** What each state of the sectors of a journal means. */
+/** Tests how journal recovery interprets valid, zeroed, stale and corrupt sectors. */
 class JournalTest {
     private static final long SALT = 77;
     private static final int BYTES = 16 * Journal.SECTOR;
@@ -46,7 +46,7 @@ class JournalTest {
         return new Journal(path, channel, SALT, BYTES, scan());
     }
 
-    /** A batch of {@code text} that fills this many sectors. */
+    /** Returns a batch that holds {@code text} and fills the given number of sectors. */
     private static ByteBuffer batch(String text, int sectors) {
         ByteBuffer batch = ByteBuffer.allocate(sectors * Journal.PAYLOAD);
         batch.put(text.getBytes(StandardCharsets.US_ASCII));
@@ -70,7 +70,7 @@ class JournalTest {
         }
     }
 
-    /** "mark" in sectors 0 and 1, "a" in 2 to 4, "b" in 5 to 8. */
+    /** Writes "mark" to sectors 0 and 1, "a" to sectors 2 to 4, and "b" to sectors 5 to 8. */
     private static void writeRound(Journal journal) throws IOException {
         journal.startRound(batch("mark", 2));
         journal.append(batch("a", 3));

@@ -20,7 +20,10 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.tck.StorageKit;
 
-/** The kit must find a backend that cheats: each variant here breaks one promise. */
+/**
+ * Checks that the compatibility kit detects injected bugs. Each variant of the backend breaks one
+ * guarantee.
+ */
 @Tag("slow")
 class PlantedFaultsTest {
     private static boolean isJournal(Path file) {
@@ -38,7 +41,7 @@ class PlantedFaultsTest {
         return new ForwardingChannel(channel) {
             @Override
             public void force(boolean metadata) {
-                // the planted fault
+                // The injected bug.
             }
         };
     }
@@ -53,7 +56,7 @@ class PlantedFaultsTest {
 
             @Override
             public void force(boolean metadata) {
-                // done before the write
+                // Already synced before the write.
             }
         };
     }
@@ -65,13 +68,15 @@ class PlantedFaultsTest {
                 try {
                     real.force(metadata);
                 } catch (IOException ignored) {
-                    return; // the planted fault
+                    return; // The injected bug.
                 }
             }
         };
     }
 
-    /** Gives each block that is read the checksum that fits it. */
+    /**
+     * Returns a channel that recomputes the checksum of each block read, which hides corruption.
+     */
     private static FileChannel uncheckedBlocks(FileChannel channel) {
         return new ForwardingChannel(channel) {
             @Override
