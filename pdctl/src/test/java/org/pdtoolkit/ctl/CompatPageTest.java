@@ -11,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The manual explains what the recorded sessions of pd-ctl show to be different, and no more. */
+/** Checks that DIFFERENCES.md explains exactly the deviations from the recorded pd-ctl sessions. */
 class CompatPageTest {
-    private static final Path PAGE = Path.of("..", "man", "pdctl-compat.7");
+    private static final Path PAGE = Path.of("..", "pd-node", "docs", "DIFFERENCES.md");
     private static final Path DEVIATIONS = Path.of("..", "pd-node", "docs", "ctl-deviations.txt");
-    private static final Pattern TERM = Pattern.compile("\\.TP\n\\\\fB(.*)\\\\fR\n");
+    private static final Pattern REASON = Pattern.compile("<!-- reason: (.*) -->");
 
     @Test
     void eachDifferenceHasItsReasonInTheManual() throws IOException {
@@ -25,12 +25,10 @@ class CompatPageTest {
                 reasons.add(line.substring(line.indexOf(' ') + 1));
             }
         }
-        String page = Files.readString(PAGE).replace("\\-", "-");
-        String differences = page.substring(page.indexOf(".SH DIFFERENCES"));
         Set<String> explained = new TreeSet<>();
-        Matcher term = TERM.matcher(differences.substring(0, differences.indexOf(".SH WHAT ELSE")));
-        while (term.find()) {
-            explained.add(term.group(1));
+        Matcher reason = REASON.matcher(Files.readString(PAGE));
+        while (reason.find()) {
+            explained.add(reason.group(1));
         }
 
         assertEquals(reasons, explained);

@@ -15,13 +15,13 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** pd-storage(7) shows the byte maps and the options that the code has. */
+/** Checks that the byte layouts and backend options in STORAGE.md match the code. */
 class StoragePageTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Path PAGE = ROOT.resolve("man/pd-storage.7");
-    private static final String END = ".\\\" end";
-    private static final Pattern FROM = Pattern.compile("\\.\\\\\" from: (\\S+) (\\d)");
-    private static final Pattern OPTIONS = Pattern.compile("\\.\\\\\" options: (\\S+)");
+    private static final Path PAGE = ROOT.resolve("pd-node/docs/STORAGE.md");
+    private static final String END = "<!-- end -->";
+    private static final Pattern FROM = Pattern.compile("<!-- from: (\\S+) (\\d) -->");
+    private static final Pattern OPTIONS = Pattern.compile("<!-- options: (\\S+) -->");
 
     @Test
     void thePageIsCurrent() throws IOException {
@@ -38,7 +38,9 @@ class StoragePageTest {
             Matcher from = FROM.matcher(line);
             Matcher options = OPTIONS.matcher(line);
             if (from.matches()) {
-                page.addAll(map(ROOT.resolve(from.group(1)), Integer.parseInt(from.group(2))));
+                page.add("```text");
+                page.addAll(layout(ROOT.resolve(from.group(1)), Integer.parseInt(from.group(2))));
+                page.add("```");
             } else if (options.matches()) {
                 page.addAll(options(options.group(1)));
             } else {
@@ -55,8 +57,8 @@ class StoragePageTest {
         assertEquals(String.join("\n", Files.readAllLines(PAGE)), String.join("\n", page), advice);
     }
 
-    /** The nth preformatted block of the comments in a source file. */
-    private static List<String> map(Path source, int number) throws IOException {
+    /** Returns the nth preformatted block in the comments of a source file. */
+    private static List<String> layout(Path source, int number) throws IOException {
         List<String> block = null;
         int seen = 0;
         for (String line : Files.readAllLines(source)) {
@@ -64,7 +66,7 @@ class StoragePageTest {
                 return block;
             }
             if (block != null) {
-                block.add(troff(line.replaceFirst("^ \\* ?", "")));
+                block.add(withoutJavadocTags(line.replaceFirst("^ \\* ?", "")));
             }
             if (line.equals(" * <pre>") && ++seen == number) {
                 block = new ArrayList<>();
@@ -77,19 +79,15 @@ class StoragePageTest {
         StorageProvider provider = StorageChoice.available().get(backend);
         List<String> lines = new ArrayList<>();
         for (StorageOption option : provider.options()) {
-            lines.add(".TP");
-            lines.add("\\fB" + option.name() + "\\fR");
-            lines.add(option.description() + " Default: " + option.defaultValue() + ".");
+            lines.add(
+                    "- `%s`: %s Default: %s."
+                            .formatted(option.name(), option.description(), option.defaultValue()));
         }
         return lines;
     }
 
-    private static String troff(String line) {
-        String plain =
-                line.replaceAll("\\{@link (?:\\w+#)?(\\w+)}", "$1")
-                        .replaceAll("\\{@code ([^}]*)}", "$1")
-                        .replace("\\", "\\e")
-                        .replace("-", "\\-");
-        return plain.startsWith(".") || plain.startsWith("'") ? "\\&" + plain : plain;
+    private static String withoutJavadocTags(String line) {
+        return line.replaceAll("\\{@link (?:\\w+#)?(\\w+)}", "$1")
+                .replaceAll("\\{@code ([^}]*)}", "$1");
     }
 }

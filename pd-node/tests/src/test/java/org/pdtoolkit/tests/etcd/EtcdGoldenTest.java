@@ -41,7 +41,7 @@ import org.pdtoolkit.tests.process.Ports;
 class EtcdGoldenTest {
     private static final Path SESSIONS =
             Path.of(System.getProperty("etcd.golden", "../../../shared/wire/etcd-golden"));
-    private static final Path PAGE = Path.of("../../man/pd-etcd.7");
+    private static final Path PAGE = Path.of("../docs/DIFFERENCES.md");
     private static final Pattern VERSION = Pattern.compile("etcdctl version: 3\\.(\\d+)");
     private static final Pattern CASE =
             Pattern.compile("\"id\": \"([^\"]+)\",\\s*\"pass\": (true|false)");
@@ -184,11 +184,10 @@ class EtcdGoldenTest {
                 .findFirst();
     }
 
-    /** Cases that are answered otherwise on purpose; pd-etcd(7) says why. */
+    /** Returns the cases that DIFFERENCES.md lists as intended deviations. */
     private static Set<String> deviations(String session) throws IOException {
         Pattern id = Pattern.compile("\\b" + Pattern.quote(session) + "-\\d+");
         return Files.readAllLines(PAGE).stream()
-                .map(line -> line.replace("\\-", "-"))
                 .flatMap(line -> id.matcher(line).results())
                 .map(MatchResult::group)
                 .collect(Collectors.toCollection(TreeSet::new));
