@@ -13,7 +13,7 @@
 
   <artifactId>pd-member</artifactId>
   <name>pd-member</name>
-  <description>One Raft member with its disk and its peers.</description>
+  <description>One Raft member with its storage and peer transport.</description>
 
   <properties>
     <!-- These tests mostly wait for elections. -->
@@ -78,13 +78,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- Loopback, for the tests of the server. -->
+          <!-- Shares the Loopback test helper with the server tests. -->
           <execution>
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- A build without tests resolves it all the same. -->
+              <!-- Needed even when tests are skipped, because Maven still resolves it. -->
               <skip>false</skip>
             </configuration>
           </execution>

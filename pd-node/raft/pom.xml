@@ -21,7 +21,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Runs tests on a core with a planted bug. -->
+    <!-- Lets the mutation tests run test classes against a patched core. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -31,7 +31,7 @@
 
   <build>
     <plugins>
-      <!-- org.pdtoolkit.mutation, for pd-schedule and pd-sim. -->
+      <!-- Shares org.pdtoolkit.mutation with the tests of pd-schedule and pd-sim. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

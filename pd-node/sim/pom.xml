@@ -13,7 +13,7 @@
 
   <artifactId>pd-sim</artifactId>
   <name>pd-sim</name>
-  <description>Whole members under faults in virtual time, and the checkers of what clients saw.</description>
+  <description>Deterministic simulation of whole members under faults, and checkers for client histories.</description>
 
   <properties>
     <test.jvm.arguments>${test.jvm.computing}</test.jvm.arguments>

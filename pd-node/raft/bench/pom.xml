@@ -13,7 +13,7 @@
 
   <artifactId>pd-raft-bench</artifactId>
   <name>pd-raft-bench</name>
-  <description>Speed and allocation of the Raft core, by JMH; built on request only.</description>
+  <description>JMH benchmarks of the throughput and allocation of the Raft core; built only on request.</description>
 
   <dependencies>
     <dependency>
@@ -33,7 +33,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Not ours: the code that JMH generates is held to no style. -->
+          <!-- Disables the lint checks, because JMH generates code that fails them. -->
           <compilerId>javac</compilerId>
           <proc combine.self="override"/>
           <compilerArgs combine.self="override"/>

@@ -7,11 +7,12 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.member.start.CompactionPolicy;
 
 /**
- * Decides when the leader compacts the history, as etcd's automatic compaction does.
+ * Decides when the leader compacts the history, like etcd's auto compaction.
  *
- * <p>By time: the revision of {@code retention} ago, first after that time, then every retention or
- * hour, whichever is shorter. By revision: every five minutes all but the last {@code retention}
- * revisions. Every member keeps the samples, so that a new leader goes on where the old one was.
+ * <p>Periodic mode compacts to the revision that was current {@code retention} ago. The first
+ * compaction happens after the retention time, later ones once per retention or per hour, whichever
+ * is shorter. Revision mode runs every five minutes and keeps the last {@code retention} revisions.
+ * Every member samples revisions, so that a new leader can continue the schedule.
  *
  * <p>Thread: timer.
  */
@@ -39,7 +40,7 @@ final class AutoCompactor {
     }
 
     /**
-     * The revision to compact to now, if it is time and this member leads.
+     * Returns the revision to compact to, if a compaction is due and this member is the leader.
      *
      * @param revision current revision of the store
      */
@@ -64,7 +65,9 @@ final class AutoCompactor {
         return OptionalLong.of(target);
     }
 
-    /** Revision of the newest sample that is as old as the retention, 0 if there is none. */
+    /**
+     * Returns the revision of the newest sample older than the retention, or 0 if there is none.
+     */
     private long oldRevision(long nowNanos) {
         Sample oldest = samples.peekFirst();
         return oldest != null && isOldEnough(oldest, nowNanos) ? oldest.revision() : 0;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Short tasks that a node repeats, and that may come a little late. They run together, in passing:
- * an idle node costs as much as it wakes up.
+ * Short periodic tasks that tolerate a small delay. They share one timer wake-up, because wake-ups
+ * dominate the CPU cost of an idle node.
  *
  * <p>Thread: one at a time.
  */
@@ -34,17 +34,17 @@ final class Chores implements Runnable {
         this.clock = clock;
     }
 
-    /** Adds one that is due for the first time after a pause. */
+    /** Adds a task that runs every {@code millis}, starting one interval from now. */
     Chores every(int millis, Runnable task) {
         long pause = TimeUnit.MILLISECONDS.toNanos(millis);
         chores.add(new Chore(task, pause, clock.getAsLong() + pause));
         return this;
     }
 
-    /** Does what is due. Runs that were missed are lost, not made up for in a burst. */
+    /** Runs the tasks that are due. Missed runs are skipped. */
     @Override
     public void run() {
-        // One time for all: those of one pace stay together.
+        // Read the clock once, so that tasks with the same interval stay aligned.
         long now = clock.getAsLong();
         for (Chore chore : chores) {
             if (now - chore.dueNanos >= 0) {

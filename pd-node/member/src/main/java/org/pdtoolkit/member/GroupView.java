@@ -8,7 +8,7 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.ConsensusLoop;
 
-/** The group as the layers above may see it. */
+/** Exposes the state of the Raft group to the upper layers. */
 final class GroupView implements Consensus {
     private final long memberId;
     private final GroupState state;

@@ -6,7 +6,7 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
-/** An ordered store whose commits are timed. Thread: as the store's. */
+/** An ordered store that records the latency of its commits. Same thread rules as the delegate. */
 final class MeasuredStore extends ForwardingOrderedStore {
     private final NodeContext context;
 

@@ -1,6 +1,6 @@
 package org.pdtoolkit.member;
 
-/** This member was removed from its cluster and must end; the message is for the operator. */
+/** Signals that this member was removed and must exit. The message is meant for the operator. */
 public final class MemberRemovedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -10,8 +10,7 @@ public final class MemberRemovedException extends RuntimeException {
                         + Long.toHexString(memberId)
                         + " ("
                         + name
-                        + ") was removed from the cluster and never becomes part of it again. To"
-                        + " bring this machine back, add a new member and start it with an empty"
-                        + " data dir");
+                        + ") was removed from the cluster and cannot rejoin it. To reuse this"
+                        + " machine, add a new member and start it with an empty data dir");
     }
 }

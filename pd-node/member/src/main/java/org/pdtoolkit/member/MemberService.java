@@ -21,11 +21,12 @@ import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.raft.ChangeType;
 
 /**
- * Changes of the members: checks what this member can see of the cluster's health, then proposes.
- * What holds for the list itself is decided when the entry is applied, see {@link MembershipRules}.
+ * Handles membership requests: checks the cluster's health as seen from this member, then proposes
+ * the change. {@link MembershipRules} validates the change against the member list once it is
+ * committed.
  */
 final class MemberService implements MemberChanges {
-    /** A connection that has lasted so long counts as healthy (etcd). */
+    /** A peer counts as healthy after it has been connected this long, as in etcd. */
     private static final long HEALTHY_MILLIS = 5_000;
 
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
@@ -106,20 +107,21 @@ final class MemberService implements MemberChanges {
         return promote(id, context.now() + patience);
     }
 
-    /** Asks the member that leads; again when that has changed meanwhile, until the deadline. */
+    /** Promotes through the leader, and retries after a leader change until the deadline. */
     private CompletableFuture<Changed> promote(long id, long deadlineNanos) {
         return promoteHere(id)
                 .exceptionallyCompose(failure -> promoteThere(id, failure))
                 .exceptionallyCompose(failure -> promoteAgain(id, deadlineNanos, failure));
     }
 
-    /** At the leader, if that is another member. */
+    /** Forwards the promotion to the leader if the local attempt failed with NOT_LEADER. */
     private CompletableFuture<Changed> promoteThere(long id, Throwable failure) {
         long leader = state.softState().leader();
         if (!isNotLeader(failure) || leader == 0 || leader == self) {
             return CompletableFuture.failedFuture(KvException.unwrapped(failure));
         }
-        // Its answer tells that the change is committed; behind a barrier it is applied here too.
+        // The response means that the change is committed. The read barrier waits until it is
+        // applied here.
         return network.promote(leader, id)
                 .thenCompose(done -> kv.barrier())
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
@@ -145,7 +147,10 @@ final class MemberService implements MemberChanges {
                 && refused.error() == KvError.NOT_LEADER;
     }
 
-    /** Promotes if this member leads, which alone knows how far the learner is. */
+    /**
+     * Promotes the learner if this member is the leader. Only the leader knows a learner's
+     * progress.
+     */
     CompletableFuture<Changed> promoteHere(long id) {
         return consensus
                 .caughtUp(id)
@@ -161,7 +166,7 @@ final class MemberService implements MemberChanges {
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
     }
 
-    // ---- what the cluster's health allows (etcd: strict reconfiguration check)
+    // ---- health checks (etcd's strict reconfiguration check)
 
     private KvError mayAdd(boolean learner) {
         if (!rules.strict()) {
@@ -216,7 +221,10 @@ final class MemberService implements MemberChanges {
         return size / 2 + 1;
     }
 
-    /** Scheme, host and port, no path, as etcd reads peer URLs; and not without bounds. */
+    /**
+     * Validates the number and length of peer URLs. As in etcd, each has a scheme, a host and a
+     * port, and no path.
+     */
     private static boolean valid(List<String> urls) {
         return !urls.isEmpty()
                 && urls.size() <= Member.URLS_MAX

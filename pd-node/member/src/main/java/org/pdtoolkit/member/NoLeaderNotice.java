@@ -11,8 +11,8 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
- * Says for as long as no member leads that it is so, and which members are missing: a log that has
- * fallen silent looks like one of a healthy member.
+ * Logs a periodic warning with the unreachable members while there is no leader. Without the
+ * warning, the log would look like that of a healthy member.
  *
  * <p>Thread: timer.
  */
@@ -52,7 +52,7 @@ final class NoLeaderNotice {
         }
     }
 
-    /** What is missing for a leader, as far as this member can see. */
+    /** Returns the warning, which says how many voters are connected and which are not. */
     String text() {
         int voters = 0;
         List<String> missing = new ArrayList<>();
@@ -76,7 +76,7 @@ final class NoLeaderNotice {
                 + present
                 + " of "
                 + voters
-                + " members, writes and timestamps wait; not reached: "
+                + " members are connected, writes and timestamp requests are blocked; unreachable: "
                 + String.join(", ", missing);
     }
 }

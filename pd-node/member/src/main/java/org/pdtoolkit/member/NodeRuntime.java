@@ -67,10 +67,11 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * One member of the Raft group with its replicated store: opens the disk, talks to the peers, runs
- * the threads.
+ * One member of the Raft group with its replicated store. Opens the storage, connects to the peers
+ * and runs the threads.
  *
- * <p>Thread: {@link #start} and {@link #close} by the owner of the process; the rest by anyone.
+ * <p>Thread: the main thread calls {@link #start} and {@link #close}; other methods are
+ * thread-safe.
  */
 public final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(NodeRuntime.class);
@@ -180,7 +181,9 @@ public final class NodeRuntime implements AutoCloseable {
                         consensus);
         switch (decision.kind()) {
             case FOUND -> found(raft);
-            case JOIN -> LOG.info("this member joins a cluster of {}", decision.members().size());
+            case JOIN ->
+                    LOG.info(
+                            "joining an existing cluster of {} members", decision.members().size());
             case RESTART -> restart(raft, rules, applied);
         }
     }
@@ -190,7 +193,10 @@ public final class NodeRuntime implements AutoCloseable {
         return new RaftLog(storage.log(), applied);
     }
 
-    /** Running already when this member was here before: it may have promised just now. */
+    /**
+     * Creates the voter promise. After a restart it begins active, because the previous process may
+     * have acknowledged a heartbeat just before it exited.
+     */
     private VoterPromise promise() {
         RuntimeOptions numbers = options.runtime();
         VoterPromise promise =
@@ -224,16 +230,16 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Opens the data dir and decides what this node is: a new member, or one that was here before.
+     * Opens the data dir and decides whether to bootstrap, join or restart.
      *
-     * @throws NodeStartException saying what is wrong and what to do
+     * @throws NodeStartException with the cause and the next step
      */
     public static NodeRuntime open(
             NodeOptions options, ColdStart coldStart, Consumer<Throwable> onFatal) {
         return open(options, coldStart, onFatal, Environment.real());
     }
 
-    /** The same in another environment. */
+    /** Opens a node in the given environment, such as a simulation. */
     public static NodeRuntime open(
             NodeOptions options,
             ColdStart coldStart,
@@ -277,9 +283,7 @@ public final class NodeRuntime implements AutoCloseable {
                         .build());
     }
 
-    /**
-     * No member can lead a cluster that has never run: no need to wait for a whole timeout first.
-     */
+    /** Shortens the first election timeout, because a new cluster has no leader to wait for. */
     private void advanceFirstElection(RaftNode raft, int members) {
         int skipped = options.runtime().electionTicks() - (members == 1 ? 1 : 3);
         for (int i = 0; i < skipped; i++) {
@@ -291,10 +295,10 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Listens for peers, makes sure that this member is not a wiped one, and starts the threads.
+     * Listens for peers, checks that this member has not lost its data dir, and starts the threads.
      *
-     * @throws BindException naming the address in use
-     * @throws NodeStartException when the cluster already knows this member
+     * @throws BindException if a peer address is in use
+     * @throws NodeStartException if the data dir is empty but the cluster already knows this member
      */
     public void start() throws BindException {
         for (InetSocketAddress address : options.peerListen()) {
@@ -311,7 +315,7 @@ public final class NodeRuntime implements AutoCloseable {
             transport.addPeer(peer.id(), PeerDirectory.urls(peer));
         }
         LOG.info(
-                "member starts: name={} id={} cluster={} storage={} start={} applied={}",
+                "starting member: name={} id={} cluster={} storage={} start={} applied={}",
                 options.name(),
                 Long.toHexString(identity.memberId()),
                 Long.toHexString(identity.clusterId()),
@@ -324,7 +328,9 @@ public final class NodeRuntime implements AutoCloseable {
         startTimer();
     }
 
-    /** The chores run beside the ticks, unless those are too rare for them. */
+    /**
+     * Starts the timer. Periodic tasks run with the Raft tick unless the tick interval is too long.
+     */
     private void startTimer() {
         NoLeaderNotice notice =
                 new NoLeaderNotice(context, identity.memberId(), membership, state, transport);
@@ -353,12 +359,15 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Behind what is applied: the caller that asked for that gets its answer. */
+    /**
+     * Stops serving after the queued entries are applied, so that the removal request gets a
+     * response.
+     */
     private void stopServing() {
         apply.offer(kv::stop);
     }
 
-    /** Changes of the members. */
+    /** Returns the membership API. */
     public MemberChanges members() {
         return members;
     }
@@ -367,32 +376,32 @@ public final class NodeRuntime implements AutoCloseable {
         return kv;
     }
 
-    /** The same store as etcd's clients see it. */
+    /** Returns the store as etcd clients see it. */
     public EtcdKv etcd() {
         return etcd;
     }
 
-    /** What an operator may ask of this member. */
+    /** Returns the maintenance API of this member. */
     public Maintenance maintenance() {
         return maintenance;
     }
 
-    /** Whether the thread that writes the log has got on with its work within that time. */
+    /** Returns whether the consensus thread has made progress within the given time. */
     public boolean isAlive(long withinMillis) {
         return consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
     }
 
-    /** How long the disk and the other members take. */
+    /** Returns the hooks for disk and peer latencies. */
     public Timings timings() {
         return context.timings();
     }
 
-    /** What has passed between this member and the others. */
+    /** Returns the peer traffic counters. */
     public PeerTraffic peerTraffic() {
         return transport.traffic();
     }
 
-    /** Users, roles and permissions. */
+    /** Returns the API for users, roles and permissions. */
     public AuthControl auth() {
         return new AccessService.Auth(etcd, machine);
     }
@@ -401,20 +410,20 @@ public final class NodeRuntime implements AutoCloseable {
         return new AccessService.Alarms(etcd, machine);
     }
 
-    /** Sets who hears of users and logins. To be called before {@link #start}. */
+    /** Sets the listener for user changes and logins. Call before {@link #start}. */
     public void onAuthChange(AuthListener listener) {
         apply.authListener(listener);
     }
 
     /**
-     * Sets who hears, on threads that must not be held up, when this member asks for votes, and
-     * when it has become leader.
+     * Sets the listener that runs when this member campaigns and when it becomes leader. The
+     * listener must not block.
      */
     public void onElection(Runnable listener) {
         consensus.onElection(listener);
     }
 
-    /** Completes once this member has applied that much of the log; or fails, when time is over. */
+    /** Completes when this member has applied {@code index}, or fails after the request timeout. */
     public CompletableFuture<Void> awaitApplied(long index) {
         return kv.awaitApplied(index);
     }
@@ -423,7 +432,7 @@ public final class NodeRuntime implements AutoCloseable {
         return view;
     }
 
-    /** The state machine, for metrics and local reads. */
+    /** Returns the state machine, for metrics and local reads. */
     public KvMachine machine() {
         return machine;
     }
@@ -432,7 +441,7 @@ public final class NodeRuntime implements AutoCloseable {
         return state.appliedIndex();
     }
 
-    /** Size on disk at which clients' writes are refused. */
+    /** Returns the size on disk at which client writes are rejected. */
     public long quotaBytes() {
         return quota.quotaBytes();
     }
@@ -441,7 +450,7 @@ public final class NodeRuntime implements AutoCloseable {
         return storage.ordered().usage();
     }
 
-    /** Where the parts above keep regions; open until the member is closed. */
+    /** Returns the local region store, which stays open until this member is closed. */
     public RegionStore regionStore() {
         return storage.regions();
     }
@@ -454,12 +463,12 @@ public final class NodeRuntime implements AutoCloseable {
         return identity.clusterId();
     }
 
-    /** Completes when the cluster knows this member and this member knows the cluster. */
+    /** Completes when this member has published its attributes and caught up with the cluster. */
     public CompletableFuture<Void> ready() {
         return publication.ready();
     }
 
-    /** How logs call that member: by its name, or by its id while it has told none. */
+    /** Returns a member's name for log messages, or its id if it has not published a name. */
     public String memberName(long id) {
         return membership.nameOf(id);
     }
@@ -469,7 +478,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Where to read what tells this cluster from others with the same members, once it is known.
+     * Sets the source of the PD cluster id, which distinguishes clusters with identical members.
      */
     public void incarnation(LongSupplier source) {
         incarnation = source;
@@ -482,7 +491,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Together, since each task of its own would wake the machine up. */
+    /** Runs several tasks together to save timer wake-ups. */
     private void keepHouse() {
         kv.expire();
         publication.publish();
@@ -519,7 +528,7 @@ public final class NodeRuntime implements AutoCloseable {
         consensus.compact(index);
     }
 
-    /** Hands leadership to another member if it can, then stops everything and closes the disk. */
+    /** Transfers leadership if possible, then stops all threads and closes the storage. */
     @Override
     public void close() {
         if (state.softState().role() == Role.LEADER) {
@@ -550,7 +559,7 @@ public final class NodeRuntime implements AutoCloseable {
                         .get(options.runtime().electionTimeoutMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("leadership not handed over: to={} cause={}", member.name(), e);
+                LOG.debug("leader transfer failed: to={} cause={}", member.name(), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -558,7 +567,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** What the transport needs of this node. */
+    /** The callbacks of the peer transport. */
     private final class Peers implements PeerHandler {
         @Override
         public void onMessage(Message message) {
@@ -603,7 +612,7 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public boolean isDismissed(long id) {
-            // A learner does not send it away: it cannot vote in its place.
+            // A learner never rejects a removed member, whose vote it cannot replace.
             Member self = membership.find(identity.memberId());
             return membership.isRemoved(id)
                     && !directory.isLeaving(id)

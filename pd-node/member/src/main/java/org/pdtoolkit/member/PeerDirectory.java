@@ -10,18 +10,19 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
- * Whom this member talks to: the other members, and a member that was removed for one election
- * timeout more. A removed leader has to hand over, and to give back what others propose through it
- * meanwhile; who led is not known for certain by the time that a removal is applied.
+ * Maintains the transport's peer list. A removed member stays on the list for one more election
+ * timeout, because a removed leader must transfer leadership and return the proposals that were
+ * forwarded to it. The grace period applies to every removed member, since the leader is not
+ * reliably known when the removal is applied.
  *
- * <p>Thread: apply, unless another one is named.
+ * <p>Thread: apply, unless noted otherwise.
  */
 final class PeerDirectory {
     private final NodeContext context;
     private final PeerNetwork transport;
     private Map<Long, List<URI>> peers = Map.of();
 
-    /** Who was removed, and until when it is talked to. Writer: apply. */
+    /** The end of each removed member's grace period, by member id. Writer: apply. */
     private final Map<Long, Long> leaving = new ConcurrentHashMap<>();
 
     PeerDirectory(NodeContext context, PeerNetwork transport) {
@@ -33,7 +34,7 @@ final class PeerDirectory {
         return member.peerUrls().stream().map(URI::create).toList();
     }
 
-    /** Tells the transport what the list of members, or the time, has changed. */
+    /** Updates the transport after a membership change or the end of a grace period. */
     void update(List<Member> members) {
         Map<Long, List<URI>> now = new HashMap<>();
         members.forEach(member -> now.put(member.id(), urls(member)));
@@ -51,12 +52,12 @@ final class PeerDirectory {
         return context.now() - until > 0;
     }
 
-    /** Whether that member is talked to although it was removed. Thread: any. */
+    /** Returns whether the member was removed and is still in its grace period. Thread: any. */
     boolean isLeaving(long id) {
         return leaving.containsKey(id);
     }
 
-    /** Whether the time of one that was removed is over, so that there is something to update. */
+    /** Returns whether a grace period has ended, so that {@link #update} must be called. */
     boolean isOverdue() {
         return !leaving.isEmpty() && leaving.values().stream().anyMatch(this::isOver);
     }

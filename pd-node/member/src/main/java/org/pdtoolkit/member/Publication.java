@@ -19,11 +19,11 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.StartDecision;
 
 /**
- * Makes this member's name and client URLs known to the cluster, and finds out whether the cluster
- * knew it before: a member whose data dir is empty must not have published already.
+ * Publishes this member's name and client URLs to the cluster, and detects a wiped data dir: a
+ * member that starts with an empty data dir must not have published before.
  *
- * <p>Thread: {@link #refuseIfWiped} by the owner of the process, {@link #publish} by the timer, the
- * rest by anyone.
+ * <p>Thread: the main thread calls {@link #refuseIfWiped} and the timer calls {@link #publish};
+ * other methods are thread-safe.
  */
 final class Publication {
     private static final Logger LOG = LogManager.getLogger(Publication.class);
@@ -39,13 +39,15 @@ final class Publication {
     private final AtomicBoolean publishing = new AtomicBoolean();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    /** Whether this process may be the one whose publication the others know. */
+    /**
+     * Whether this process has proposed its attributes, so that peers may know them from this run.
+     */
     private volatile boolean published;
 
-    /** Past the question whether this member is a wiped one. */
+    /** Whether the startup check for a wiped data dir has finished. */
     private volatile boolean serving;
 
-    /** Whether a peer knows a publication that is not of this process, which began empty. */
+    /** Whether a peer knows attributes from an earlier run, although the data dir was empty. */
     private final AtomicBoolean knownBefore = new AtomicBoolean();
 
     Publication(
@@ -65,9 +67,9 @@ final class Publication {
     }
 
     /**
-     * Asks the peers, once, whether they know this member; to be called when it began empty.
+     * Asks each peer once whether it knows this member. Call if the data dir was empty.
      *
-     * @throws NodeStartException when one does
+     * @throws NodeStartException if a peer does
      */
     void refuseIfWiped(PeerNetwork peers) {
         for (Member peer : decision.members()) {
@@ -79,7 +81,10 @@ final class Publication {
                 try {
                     known = peers.probePublished(URI.create(url), peer.id(), PROBE_TIMEOUT_MILLIS);
                 } catch (IOException e) {
-                    LOG.debug("peer does not answer yet: url={} cause={}", url, e.toString());
+                    LOG.debug(
+                            "peer did not respond to the probe: url={} cause={}",
+                            url,
+                            e.toString());
                     continue;
                 }
                 if (known) {
@@ -93,7 +98,7 @@ final class Publication {
         }
     }
 
-    /** A peer says that it knows a publication of this member. */
+    /** Called when a peer reports that this member has already published its attributes. */
     void onKnown() {
         if (decision.fresh() && !published && knownBefore.compareAndSet(false, true) && serving) {
             context.onFatal().accept(wiped());
@@ -108,11 +113,11 @@ final class Publication {
                         + options.name()
                         + ") has already been bootstrapped: the cluster knows it, but the data dir "
                         + options.dataDir()
-                        + " is empty. A member that lost its data must be removed and added again;"
-                        + " it may not vote with an empty memory");
+                        + " is empty. A member that lost its data cannot vote safely: remove it"
+                        + " from the cluster and add it again");
     }
 
-    /** Tells the cluster this member's name and client URLs until it knows them. */
+    /** Proposes this member's name and client URLs, unless the member list already has them. */
     void publish() {
         Member known = membership.find(self);
         if (known == null
@@ -137,7 +142,7 @@ final class Publication {
                 .whenComplete((outcome, failure) -> publishing.set(false));
     }
 
-    /** Published, and part of a quorum: what was committed before this start is applied. */
+    /** Marks the member ready once a read barrier shows that it has a quorum and has caught up. */
     private void becomeReady() {
         if (ready.isDone()) {
             publishing.set(false);
@@ -153,7 +158,7 @@ final class Publication {
                         });
     }
 
-    /** Completes when the cluster knows this member and this member knows the cluster. */
+    /** Completes when this member has published its attributes and caught up with the cluster. */
     CompletableFuture<Void> ready() {
         return ready;
     }

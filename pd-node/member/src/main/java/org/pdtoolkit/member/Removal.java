@@ -13,22 +13,24 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.start.ClusterIdentity;
 
 /**
- * The end of a member that was removed. It stops to serve at once. But its vote may be needed: the
- * others can be unable to elect a leader by the list with it, and not know yet that there is one
- * without. So it goes on as a voter until most of those who remain have told it that they know;
- * whether it has applied its removal itself does not matter.
+ * Shuts down this member after its removal from the cluster. The member stops serving at once but
+ * keeps voting: the others may not know yet that the removal is committed, and may need its vote to
+ * elect a leader. It exits when a majority of the remaining voters have confirmed the removal,
+ * whether or not it has applied the removal itself.
  *
- * <p>Thread: {@link #look} by the timer, the rest by anyone.
+ * <p>Thread: the timer calls {@link #poll}; other methods are thread-safe.
  */
 final class Removal {
     private static final Logger LOG = LogManager.getLogger(Removal.class);
 
-    /** For when all who remained have been replaced meanwhile: no member is left to tell it. */
+    /**
+     * Time until exit without any confirmation, in case all other members were replaced meanwhile.
+     */
     private static final long UNTOLD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * Only voters tell. One who knows and lives for so many election timeouts has led, or told the
-     * others.
+     * Election timeouts until exit after the first confirmation. Only voters confirm, and by then
+     * that voter has either become leader or informed the others.
      */
     private static final int TOLD_ELECTIONS = 10;
 
@@ -38,21 +40,21 @@ final class Removal {
     private final Membership membership;
     private final Runnable stopServing;
 
-    /** When this member learned of it, 0 for never. */
+    /** When this member learned of its removal, or 0. */
     private final AtomicLong sinceNanos = new AtomicLong();
 
-    /** When the first of the others told it, 0 for not yet. */
+    /** When the first peer confirmed the removal, or 0. */
     private final AtomicLong toldNanos = new AtomicLong();
 
     private final Set<Long> told = ConcurrentHashMap.newKeySet();
 
-    /** Only touched by the timer, as is the next. */
+    /** Only the timer accesses this field and the next. */
     private boolean lingering;
 
     private boolean ended;
 
     /**
-     * @param stopServing ends what waits, and refuses what comes
+     * @param stopServing fails pending requests and rejects new ones
      */
     Removal(
             NodeContext context,
@@ -71,21 +73,21 @@ final class Removal {
         return new MemberRemovedException(name, self);
     }
 
-    /** This member has applied its own removal. */
+    /** Called when this member has applied its own removal. */
     void applied() {
         if (sinceNanos.compareAndSet(0, context.now() | 1)) {
             LOG.error("{}", exception().getMessage());
         }
     }
 
-    /** Another member has applied it. */
+    /** Called when a peer confirms that it has applied the removal. */
     void toldBy(long peer) {
         told.add(peer);
         toldNanos.compareAndSet(0, context.now() | 1);
         applied();
     }
 
-    /** Ends this member when it is time. */
+    /** Shuts this member down once its vote is no longer needed. */
     void poll() {
         long since = sinceNanos.get();
         if (since == 0 || ended) {
@@ -105,16 +107,18 @@ final class Removal {
             context.onFatal().accept(exception());
         } else if (!lingering) {
             lingering = true;
-            LOG.info("goes on as a voter until most of the others know that it was removed");
+            LOG.info(
+                    "this member was removed; it keeps voting until a majority confirms"
+                            + " the removal");
         }
     }
 
     private boolean mostKnow() {
-        // It is on its own list still if it was told before it heard from the log.
+        // This member is still on its own list if it has not applied the removal yet.
         List<Member> voters =
                 membership.members().stream().filter(m -> !m.learner() && m.id() != self).toList();
         long know = voters.stream().filter(m -> told.contains(m.id())).count();
-        // A member that is not on this member's last list belongs to a group that has long gone on.
+        // A confirmation from an unknown member shows that the cluster has a newer configuration.
         boolean later = told.stream().anyMatch(id -> membership.find(id) == null);
         return later || know > voters.size() / 2;
     }

@@ -16,8 +16,8 @@ import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * Reads what the runtime keeps in a storage, for tools that look into the data dir of a stopped
- * node. Thread: the owner of the storage.
+ * Reads a member's persisted Raft state, for tools that inspect the data dir of a stopped node.
+ * Thread: the owner of the storage.
  */
 public final class StoredGroup {
     private static final EntryType[] TYPES = EntryType.values();
@@ -25,9 +25,9 @@ public final class StoredGroup {
     private StoredGroup() {}
 
     /**
-     * Whose log it is; empty in a new one.
+     * Returns the cluster and member id in the log, or empty for a new log.
      *
-     * @throws IllegalArgumentException when the bytes are not an identity this version reads
+     * @throws IllegalArgumentException if this version cannot decode the identity
      */
     public static Optional<ClusterIdentity> identity(LogStore log) {
         try {
@@ -38,9 +38,9 @@ public final class StoredGroup {
     }
 
     /**
-     * The members in id order, as of the applied state.
+     * Returns the members in id order, as of the applied state.
      *
-     * @throws IllegalArgumentException for a record that is none
+     * @throws IllegalArgumentException if a member record is malformed
      */
     public static List<Member> members(OrderedStore.View view) {
         Membership membership = new Membership(members -> {});
@@ -49,9 +49,9 @@ public final class StoredGroup {
     }
 
     /**
-     * Refuses a log entry that this version could not apply.
+     * Checks that this version can apply a log entry.
      *
-     * @throws IllegalArgumentException saying why
+     * @throws IllegalArgumentException if it cannot
      */
     public static void requireReadable(LogRecord record) {
         if (record.kind() >= TYPES.length) {
@@ -61,7 +61,8 @@ public final class StoredGroup {
         Entry entry = new Entry(record.term(), record.index(), TYPES[record.kind()], data);
         if (entry.type() == EntryType.NORMAL) {
             if (data.length > 0 && !ApplyLoop.isReadable(entry)) {
-                throw new IllegalArgumentException("no command that this version reads");
+                throw new IllegalArgumentException(
+                        "the entry is not a command that this version can decode");
             }
             return;
         }

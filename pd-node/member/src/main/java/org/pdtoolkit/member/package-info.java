@@ -1,5 +1,5 @@
 /**
- * One Raft member with its disk and its peers. It knows no client API, placement or configuration
- * file. Start with {@link org.pdtoolkit.member.NodeRuntime}.
+ * One Raft member with its storage and peer transport. Does not depend on client APIs, placement or
+ * the configuration file. Start with {@link org.pdtoolkit.member.NodeRuntime}.
  */
 package org.pdtoolkit.member;

@@ -1,8 +1,8 @@
 package org.pdtoolkit.raft;
 
 /**
- * An operation of a {@link ConfChange}.
+ * One operation of a {@link ConfChange}.
  *
- * @param nodeId 0 = the operation is void
+ * @param nodeId the target node; 0 makes the operation a no-op
  */
 public record Change(ChangeType type, long nodeId) {}

@@ -1,17 +1,19 @@
 package org.pdtoolkit.raft;
 
-/** One operation on one node. The ordinal is the number in the encoding. */
+/** The type of a membership operation. The ordinal is the encoded value. */
 public enum ChangeType {
-    /** Make it a voter. */
+    /** Adds the node as a voter, or promotes a learner. */
     ADD_NODE,
-    /** Take it out. Its id must never be used again. */
+    /** Removes the node. Its id must never be reused. */
     REMOVE_NODE,
-    /** Change nothing in the group; the context tells the application what is new. */
+    /**
+     * Leaves the Raft configuration unchanged. The context carries the update for the application.
+     */
     UPDATE_NODE,
-    /** Make it a learner, also out of a voter. */
+    /** Adds the node as a learner, or demotes a voter. */
     ADD_LEARNER_NODE;
 
-    /** The name etcd uses in its logs. */
+    /** Returns the name that etcd uses in its logs. */
     String text() {
         return switch (this) {
             case ADD_NODE -> "ConfChangeAddNode";

@@ -8,14 +8,13 @@ import java.util.function.Consumer;
 import org.pdtoolkit.raft.confchange.ConfigurationDraft;
 
 /**
- * A membership change. Without changes and with transition AUTO it is the request to leave a joint
- * configuration.
+ * A membership change. An empty change with transition AUTO leaves a joint configuration.
  *
- * <p>Encoding: the protobuf form of etcd's {@code ConfChangeV2}, and for entries of type {@link
- * EntryType#CONF_CHANGE} that of {@code ConfChange}, which holds exactly one operation.
+ * <p>Encoded as etcd's {@code ConfChangeV2} protobuf. Entries of type {@link EntryType#CONF_CHANGE}
+ * use etcd's {@code ConfChange}, which holds exactly one operation.
  *
- * @param changes done from left to right, all at once
- * @param context for the application; not copied
+ * @param changes applied atomically, in order
+ * @param context opaque application data; not copied
  */
 public record ConfChange(Transition transition, List<Change> changes, byte[] context) {
     /** Leaves a joint configuration. */
@@ -28,22 +27,24 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
         changes = List.copyOf(changes);
     }
 
-    /** One operation, done directly. */
+    /** Returns a simple change with one operation. */
     public static ConfChange of(ChangeType type, long nodeId, byte[] context) {
         return new ConfChange(Transition.AUTO, List.of(new Change(type, nodeId)), context);
     }
 
-    /** Whether it asks to leave a joint configuration. */
+    /** Returns whether this change leaves a joint configuration. */
     public boolean isLeaveJoint() {
         return changes.isEmpty() && transition == Transition.AUTO;
     }
 
-    /** Whether it goes through a joint configuration. */
+    /** Returns whether this change enters a joint configuration. */
     public boolean isEnterJoint() {
         return transition != Transition.AUTO || changes.size() > 1;
     }
 
-    /** For an entry of type {@link EntryType#CONF_CHANGE_V2}. Never empty. */
+    /**
+     * Encodes this change for a {@link EntryType#CONF_CHANGE_V2} entry. The result is never empty.
+     */
     public byte[] encode() {
         ProtoWriter writer = new ProtoWriter();
         writer.number(1, transition.ordinal());
@@ -60,13 +61,14 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
     }
 
     /**
-     * For an entry of type {@link EntryType#CONF_CHANGE}.
+     * Encodes this change for a {@link EntryType#CONF_CHANGE} entry.
      *
-     * @throws IllegalArgumentException unless it is one operation done directly
+     * @throws IllegalArgumentException unless this is a simple change with one operation
      */
     public byte[] encodeOldForm() {
         if (changes.size() != 1 || transition != Transition.AUTO) {
-            throw new IllegalArgumentException("the old form holds exactly one operation: " + this);
+            throw new IllegalArgumentException(
+                    "a V1 conf change must be a simple change with exactly one operation: " + this);
         }
         ProtoWriter writer = new ProtoWriter();
         writer.number(1, 0);
@@ -79,9 +81,9 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
     }
 
     /**
-     * The change that {@code entry} carries.
+     * Decodes the change in {@code entry}.
      *
-     * @throws IllegalArgumentException if it carries none, or bytes that are not one
+     * @throws IllegalArgumentException if the entry is a normal entry or is malformed
      */
     public static ConfChange decode(Entry entry) {
         return switch (entry.type()) {
@@ -139,12 +141,12 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
 
     private static <T> T constant(T[] values, long number) {
         if (number < 0 || number >= values.length) {
-            throw new IllegalArgumentException("unknown constant " + number);
+            throw new IllegalArgumentException("unknown enum value " + number);
         }
         return values[(int) number];
     }
 
-    /** The operations as edits of a configuration. */
+    /** Returns a function that applies the operations to a configuration draft. */
     Consumer<ConfigurationDraft> operations() {
         return draft -> {
             for (Change change : changes) {
@@ -153,7 +155,7 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
                     case ADD_LEARNER_NODE -> draft.addLearner(change.nodeId());
                     case REMOVE_NODE -> draft.remove(change.nodeId());
                     case UPDATE_NODE -> {
-                        // Only the application changes something.
+                        // An update affects only the application.
                     }
                 }
             }
@@ -176,7 +178,7 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
         return 31 * changes.hashCode() + 7 * transition.ordinal() + Arrays.hashCode(context);
     }
 
-    /** As etcd prints it. */
+    /** Formats this change as etcd does. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("transition:").append(transition.text());

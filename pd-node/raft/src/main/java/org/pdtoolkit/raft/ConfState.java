@@ -6,12 +6,12 @@ import org.pdtoolkit.raft.quorum.JointConfig;
 import org.pdtoolkit.raft.tracker.Configuration;
 
 /**
- * The membership as it is stored and sent with snapshots.
+ * The membership configuration as it is persisted and sent with snapshots.
  *
- * @param voters the incoming half; the only one unless joint
- * @param votersOutgoing empty unless joint
- * @param learnersNext outgoing voters that become learners when the joint state is left
- * @param autoLeave the leader leaves the joint state by itself
+ * @param voters the voters; in a joint configuration, the incoming voters
+ * @param votersOutgoing empty unless the configuration is joint
+ * @param learnersNext outgoing voters that become learners on leaving the joint configuration
+ * @param autoLeave whether the leader leaves the joint configuration automatically
  */
 public record ConfState(
         List<Long> voters,
@@ -29,12 +29,12 @@ public record ConfState(
         learnersNext = List.copyOf(learnersNext);
     }
 
-    /** A group of voters only. */
+    /** Returns a configuration with the given voters and no learners. */
     public static ConfState ofVoters(List<Long> voters) {
         return new ConfState(voters, List.of(), List.of(), List.of(), false);
     }
 
-    /** Whether {@code id} has any part in it. */
+    /** Returns whether {@code id} is a voter or a learner. */
     public boolean contains(long id) {
         return voters.contains(id) || votersOutgoing.contains(id) || learners.contains(id);
     }
@@ -48,7 +48,7 @@ public record ConfState(
                 configuration.autoLeave());
     }
 
-    /** The same facts without the order in which the ids were listed. */
+    /** Converts this to a {@link Configuration}, which ignores the order of the ids. */
     Configuration toConfiguration() {
         return new Configuration(
                 new JointConfig(IdSet.copyOf(voters), IdSet.copyOf(votersOutgoing)),

@@ -5,25 +5,25 @@ import org.pdtoolkit.raft.quorum.IdSet;
 import org.pdtoolkit.raft.quorum.Vote;
 
 /**
- * Campaigning, answering candidates, and being one (§5.2, §5.4.1; pre-vote: thesis 9.6).
+ * Leader election: campaigning, voting and counting votes (§5.2, §5.4.1; pre-vote: thesis 9.6).
  *
  * <pre>
  * timeout --> guards --> ask for pre-votes --> raise the term, ask for votes --> leader
  *                              |                             |
- *                       quorum refuses                quorum refuses
+ *                       quorum rejects                quorum rejects
  *                              +---> follower, same term <---+
  * </pre>
  *
- * Without pre-vote, and when the leader hands over, the first step is left out. All messages of a
- * higher or lower term have met the rules of {@link Raft#step} before they come here.
+ * The pre-vote phase is skipped if it is disabled, and during a leader transfer. {@link Raft#step}
+ * handles higher and lower terms before a message reaches this class.
  */
 final class Elections {
-    /** Why a node campaigns. */
+    /** The type of a campaign. */
     private enum Campaign {
-        /** Asks first whether it could win, without raising the term. */
+        /** The pre-vote phase, which checks whether the node could win without raising its term. */
         PRE_ELECTION,
         ELECTION,
-        /** The leader asked for it; passes leases and needs no pre-vote. */
+        /** A leader transfer, which skips the pre-vote and overrides leader leases. */
         TRANSFER
     }
 
@@ -33,12 +33,12 @@ final class Elections {
         this.raft = raft;
     }
 
-    /** Election timeout, or an explicit request. */
+    /** Campaigns after an election timeout or on an explicit request. */
     void campaignOnTimeout() {
         campaignIfAllowed(raft.config().preVote() ? Campaign.PRE_ELECTION : Campaign.ELECTION);
     }
 
-    /** The leader hands over to this node. */
+    /** Campaigns because the leader is transferring leadership to this node. */
     void campaignForTransfer() {
         campaignIfAllowed(Campaign.TRANSFER);
     }
@@ -52,7 +52,7 @@ final class Elections {
                     new RaftEvent.CampaignRefused(
                             raft.id(), "is unpromotable and can not campaign"));
         } else if (hasUnappliedConfChange()) {
-            // It might win in a configuration that is already history.
+            // Campaigning now could win an election in an obsolete configuration.
             raft.emit(
                     new RaftEvent.CampaignRefused(
                             raft.id(),
@@ -72,7 +72,7 @@ final class Elections {
         while (next <= log.committed()) {
             List<Entry> page = log.slice(next, log.committed() + 1, log.applyingBytesMax());
             if (page == null) {
-                // Compacted means applied, although it was not reported yet.
+                // Compacted entries have been applied, even if that was not reported yet.
                 next = Math.max(next + 1, log.firstIndex());
                 continue;
             }
@@ -104,7 +104,8 @@ final class Elections {
         for (int i = 0; i < voters.size(); i++) {
             long to = voters.get(i);
             if (to == raft.id()) {
-                // The own vote takes the long way, too: it counts once it is durable.
+                // The node's own vote is also sent as a message, so that it counts only once it is
+                // durable.
                 raft.sendVote(Message.builder(answerTo(request)).to(to).term(requestTerm));
                 continue;
             }
@@ -128,14 +129,14 @@ final class Elections {
         return request == MessageType.VOTE ? MessageType.VOTE_RESP : MessageType.PRE_VOTE_RESP;
     }
 
-    /** Answers a candidate of the own or, for a pre-vote, of a later term. */
+    /** Handles a vote request of the current term, or a pre-vote request of a later term. */
     void answer(Message request) {
         boolean preVote = request.type() == MessageType.PRE_VOTE;
         boolean canVote =
                 raft.vote() == request.from()
                         || (raft.vote() == Raft.NONE && raft.leader() == Raft.NONE)
                         || (preVote && request.term() > raft.term());
-        // A learner answers as well: the candidate may know that it has been promoted.
+        // Learners vote too: a learner may have been promoted without knowing it yet.
         if (!canVote || !raft.log().isUpToDate(request.logTerm(), request.index())) {
             reject(request);
             return;
@@ -177,7 +178,7 @@ final class Elections {
                 raft.id(), raft.log().lastTerm(), raft.log().lastIndex(), raft.vote());
     }
 
-    /** Messages at a candidate or pre-candidate. */
+    /** Handles a message as a candidate or pre-candidate. */
     void stepCandidate(Message message) {
         MessageType awaited =
                 raft.role() == Role.PRE_CANDIDATE
@@ -189,12 +190,12 @@ final class Elections {
                 throw new RaftException(RaftException.Kind.PROPOSAL_DROPPED);
             }
             case APP, HEARTBEAT, SNAP -> {
-                // The election of this term is over.
+                // Another node has won this term.
                 raft.becomeFollower(raft.term(), message.from());
                 raft.followerRole().step(message);
             }
             case VOTE_RESP, PRE_VOTE_RESP -> {
-                // A late answer to the pre-vote says nothing about the vote.
+                // A late pre-vote response must not count as a vote.
                 if (message.type() == awaited) {
                     count(message);
                     learnCommit(message);
@@ -209,14 +210,14 @@ final class Elections {
                             raft.role(),
                             message.from());
             default -> {
-                // Requests of clients are lost while there is no leader; they retry.
+                // Client requests are dropped while there is no leader. Clients retry.
             }
         }
     }
 
     /**
-     * The same entry is committed here too. With it the group may be another one, in which this
-     * candidate has to ask others, if it may ask at all: it begins anew when it has applied it.
+     * Advances the commit index from a vote rejection and becomes a follower. The committed entries
+     * may change the configuration, so the node campaigns again only after it has applied them.
      */
     private void learnCommit(Message answer) {
         if (raft.config().commitByVote()
@@ -255,11 +256,10 @@ final class Elections {
                     raft.leaderRole().broadcastAppend();
                 }
             }
-            // The answer to a lost pre-vote may carry a term no member has entered: keep the own
-            // one.
+            // Keep the current term. A pre-vote response may carry a future term.
             case LOST -> raft.becomeFollower(raft.term(), Raft.NONE);
             case PENDING -> {
-                // More answers will come, or the timeout.
+                // Wait for more responses or for the timeout.
             }
         }
     }

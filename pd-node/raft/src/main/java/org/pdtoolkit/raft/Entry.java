@@ -7,8 +7,8 @@ import java.util.Objects;
 /**
  * One entry of the replicated log.
  *
- * @param term in which a leader created it; 0 while only proposed
- * @param index from 1; 0 while only proposed
+ * @param term the term in which a leader appended the entry; 0 in a proposal
+ * @param index starts at 1; 0 in a proposal
  * @param data not copied and never modified
  */
 public record Entry(long term, long index, EntryType type, byte[] data) {
@@ -19,7 +19,7 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
         Objects.requireNonNull(data, "data");
     }
 
-    /** A normal entry that a leader has yet to number. */
+    /** Returns a normal entry without a term and index, which the leader assigns. */
     public static Entry proposal(byte[] data) {
         return new Entry(0, 0, EntryType.NORMAL, data);
     }
@@ -33,8 +33,8 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
     }
 
     /**
-     * Bytes of the protobuf form (type, term, index, data; what is unset costs nothing), which all
-     * limits but those on payloads are counted in.
+     * Returns the size of the entry's protobuf encoding, in which unset fields take no space. All
+     * size limits use this measure, except those on payload bytes.
      */
     public int encodedSize() {
         int size = type == EntryType.NORMAL ? 0 : 2;
@@ -49,7 +49,7 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    /** Sum of {@link #encodedSize}. */
+    /** Returns the total {@link #encodedSize} of the entries. */
     static long encodedSize(List<Entry> entries) {
         long size = 0;
         for (int i = 0; i < entries.size(); i++) {
@@ -58,7 +58,7 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
         return size;
     }
 
-    /** Sum of the lengths of the data. */
+    /** Returns the total data length of the entries. */
     static long payloadSize(List<Entry> entries) {
         long size = 0;
         for (int i = 0; i < entries.size(); i++) {
@@ -67,7 +67,9 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
         return size;
     }
 
-    /** Longest prefix of at most {@code bytesMax} encoded bytes, but never less than one entry. */
+    /**
+     * Returns the longest prefix of at most {@code bytesMax} encoded bytes, but at least one entry.
+     */
     static List<Entry> limit(List<Entry> entries, long bytesMax) {
         long size = 0;
         for (int i = 0; i < entries.size(); i++) {

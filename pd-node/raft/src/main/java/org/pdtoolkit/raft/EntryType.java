@@ -1,11 +1,11 @@
 package org.pdtoolkit.raft;
 
-/** What an entry means to the application. The ordinal is the number on the wire and on disk. */
+/** The type of a log entry. The ordinal is the value on the wire and on disk. */
 public enum EntryType {
     /** Opaque data. */
     NORMAL,
-    /** One membership change in the old form. */
+    /** A single membership change in the V1 format. */
     CONF_CHANGE,
-    /** Any membership change; without data the request to leave a joint configuration. */
+    /** A membership change in the V2 format. Empty data means leaving a joint configuration. */
     CONF_CHANGE_V2
 }

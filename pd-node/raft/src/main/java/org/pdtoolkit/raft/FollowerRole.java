@@ -2,11 +2,11 @@ package org.pdtoolkit.raft;
 
 import java.util.List;
 
-/** What a follower does with messages (§5.3, §7). */
+/** Handles messages as a follower (§5.3, §7). */
 final class FollowerRole {
     private final Raft raft;
 
-    /** A snapshot that waits for entries being applied; null if there is none. */
+    /** A snapshot that is deferred until the entries being applied are done, or null. */
     private Message deferredSnapshot;
 
     FollowerRole(Raft raft) {
@@ -43,7 +43,7 @@ final class FollowerRole {
             }
             case FORGET_LEADER -> forgetLeader();
             default -> {
-                // Answers to what this node sent in another role.
+                // Ignore responses to messages that this node sent in an earlier role.
             }
         }
     }
@@ -73,7 +73,7 @@ final class FollowerRole {
         if (raft.leader() == Raft.NONE) {
             noLeader("dropping leader transfer msg");
         } else if (message.term() != 0) {
-            // It was forwarded once, so two nodes disagree about who leads this term.
+            // The request was already forwarded once, so two nodes disagree about the leader.
             raft.note(
                     RaftEvent.Level.WARN,
                     "%x ignored a leader transfer forwarded by another node",
@@ -94,7 +94,7 @@ final class FollowerRole {
 
     private void forgetLeader() {
         if (raft.config().readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
-            // The leader trusts that this node keeps to it.
+            // Lease-based reads rely on this node not forgetting its leader.
             raft.note(RaftEvent.Level.ERROR, "ignoring MsgForgetLeader due to ReadOnlyLeaseBased");
         } else if (raft.leader() != Raft.NONE) {
             raft.emit(new RaftEvent.LeaderForgotten(raft.id(), raft.leader(), raft.term()));
@@ -122,8 +122,8 @@ final class FollowerRole {
                 message.logTerm(),
                 message.index(),
                 message.from());
-        // The logs can only agree where the term here is not above the one the leader asked for:
-        // naming that place saves one round trip for each entry skipped.
+        // The logs can only match at an entry whose term is at most the requested term. Returning
+        // that index as a hint saves one round trip per skipped entry.
         long hint =
                 log.findConflictByTerm(
                         Math.min(message.index(), log.lastIndex()), message.logTerm());
@@ -148,8 +148,8 @@ final class FollowerRole {
         Snapshot snapshot = message.snapshot();
         RaftLog log = raft.log();
         if (snapshot.index() > log.committed() && log.applying() > log.applied()) {
-            // Entries in the hands of the application may change the membership. Were it replaced
-            // now by the later one of the snapshot, they would be applied to the wrong one.
+            // The entries being applied may include membership changes. If the snapshot were
+            // restored now, they would be applied to its newer configuration.
             deferredSnapshot = message;
             return;
         }
@@ -164,7 +164,7 @@ final class FollowerRole {
         acknowledge(message.from(), restored ? raft.log().lastIndex() : raft.log().committed());
     }
 
-    /** Something was applied: takes the snapshot that waited for it. */
+    /** Processes the deferred snapshot once no entries are being applied. */
     void resumeSnapshot() {
         if (deferredSnapshot != null && raft.log().applying() == raft.log().applied()) {
             Message message = deferredSnapshot;
@@ -173,7 +173,9 @@ final class FollowerRole {
         }
     }
 
-    /** Replaces log and membership by the snapshot, unless it brings nothing new. */
+    /**
+     * Replaces the log and the configuration with the snapshot. Returns false if it was ignored.
+     */
     private boolean restore(Snapshot snapshot) {
         RaftLog log = raft.log();
         if (snapshot.index() <= log.committed()) {

@@ -1,10 +1,10 @@
 package org.pdtoolkit.raft;
 
 /**
- * What must be durable besides log and snapshot.
+ * The state that must be persisted in addition to the log and the snapshot.
  *
- * @param vote whom this node voted for in {@code term}; 0 = none
- * @param commit known to be committed; may be stale after a crash
+ * @param vote the node that this node voted for in {@code term}, or 0
+ * @param commit the highest index known to be committed; may be stale after a crash
  */
 public record HardState(long term, long vote, long commit) {
     public static final HardState EMPTY = new HardState(0, 0, 0);

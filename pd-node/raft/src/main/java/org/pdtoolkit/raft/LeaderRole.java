@@ -9,12 +9,15 @@ import org.pdtoolkit.raft.tracker.ProgressState;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * What a leader does: replicate, commit, keep its followers, hand over (§5.3, §5.4, thesis 3.10).
+ * The leader's logic: replication, commit, heartbeats and leader transfer (§5.3, §5.4, thesis
+ * 3.10).
  */
 final class LeaderRole {
     private final Raft raft;
 
-    /** Payload bytes of own entries not yet applied; may be too small, never too large. */
+    /**
+     * Payload bytes of this leader's unapplied entries. May underestimate but never overestimates.
+     */
     private long uncommittedBytes;
 
     LeaderRole(Raft raft) {
@@ -30,7 +33,7 @@ final class LeaderRole {
     }
 
     /**
-     * Messages at a leader.
+     * Handles a message as the leader.
      *
      * @throws RaftException PROPOSAL_DROPPED
      */
@@ -53,7 +56,8 @@ final class LeaderRole {
                 }
             }
             default -> {
-                // Messages of a leader in this very term cannot be true; the rest is for others.
+                // No other leader can exist in this term, and the remaining types are for other
+                // roles.
             }
         }
     }
@@ -72,14 +76,16 @@ final class LeaderRole {
             case SNAP_STATUS -> snapshotReported(message, progress);
             case UNREACHABLE -> unreachable(message.from(), progress);
             case TRANSFER_LEADER -> transfer(message.from(), progress);
-            default -> throw new IllegalArgumentException("not from a peer: " + message.type());
+            default ->
+                    throw new IllegalArgumentException(
+                            "unexpected peer message type: " + message.type());
         }
     }
 
     // ---- proposals
 
     private void propose(Message message) {
-        Invariant.check(!message.entries().isEmpty(), "a proposal without entries");
+        Invariant.check(!message.entries().isEmpty(), "stepped an empty MsgProp");
         if (raft.tracker().get(raft.id()) == null) {
             throw new RaftException(RaftException.Kind.PROPOSAL_DROPPED);
         }
@@ -102,7 +108,10 @@ final class LeaderRole {
         throw new RaftException(RaftException.Kind.PROPOSAL_DROPPED);
     }
 
-    /** Numbers and appends own entries; false if that would exceed the uncommitted limit. */
+    /**
+     * Assigns term and index and appends the entries. Returns false if the uncommitted limit is
+     * exceeded.
+     */
     boolean append(List<Entry> proposals) {
         if (!increaseUncommitted(Entry.payloadSize(proposals))) {
             return false;
@@ -113,16 +122,17 @@ final class LeaderRole {
             entries.add(proposals.get(i).at(raft.term(), ++index));
         }
         raft.log().append(entries);
-        // The leader sends before its own write is durable (thesis 10.2.1); it counts itself only
-        // when this message comes back.
+        // The leader replicates in parallel with its own disk write (thesis 10.2.1). Its copy
+        // counts only when this message is delivered after the write.
         raft.send(Message.builder(MessageType.APP_RESP).to(raft.id()).index(index));
         return true;
     }
 
     private boolean increaseUncommitted(long bytes) {
         long limit = raft.config().maxUncommittedBytes();
-        // An empty tail takes any size, else a large entry could never get in; empty entries (a
-        // new leader's first, leaving a joint configuration) must always get in.
+        // Accept any size if nothing is uncommitted, or a large entry could never be appended.
+        // Always accept empty entries, which are needed for a new term and to leave a joint
+        // configuration.
         if (limit > 0 && uncommittedBytes > 0 && bytes > 0 && bytes > limit - uncommittedBytes) {
             return false;
         }
@@ -136,7 +146,7 @@ final class LeaderRole {
 
     // ---- sending
 
-    /** Sends to everybody what they lack; an empty append where they lack nothing. */
+    /** Sends each peer its missing entries, or an empty append if it has them all. */
     void broadcastAppend() {
         ProgressTracker tracker = raft.tracker();
         for (int i = 0; i < tracker.size(); i++) {
@@ -146,7 +156,10 @@ final class LeaderRole {
         }
     }
 
-    /** Sends the next append, or a snapshot where the log no longer reaches; false if nothing. */
+    /**
+     * Sends the next append, or a snapshot if the entries were compacted. Returns whether it sent
+     * one.
+     */
     private boolean sendAppend(long to, Progress progress, boolean emptyAllowed) {
         if (progress.isPaused()) {
             return false;
@@ -202,9 +215,10 @@ final class LeaderRole {
                         to);
                 return false;
             }
-            throw new InvariantViolation("snapshot for a peer", e);
+            throw new InvariantViolation("cannot get a snapshot from storage", e);
         }
-        Invariant.check(!snapshot.isEmpty(), "storage needs a snapshot to have cut its log");
+        Invariant.check(
+                !snapshot.isEmpty(), "storage compacted its log but returned an empty snapshot");
         raft.note(
                 RaftEvent.Level.DEBUG,
                 "%x [firstindex: %d, commit: %d] sent snapshot[index: %d, term: %d] to %x [%s]",
@@ -234,7 +248,7 @@ final class LeaderRole {
                 continue;
             }
             Progress progress = tracker.progressAt(i);
-            // A follower must not commit what it may not have.
+            // Do not advance a follower's commit index past the entries that it is known to have.
             long commit = Math.min(progress.match(), raft.log().committed());
             raft.send(
                     Message.builder(MessageType.HEARTBEAT)
@@ -245,14 +259,15 @@ final class LeaderRole {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     private void appendAccepted(long from, long index, Progress progress) {
         if (index > raft.log().lastIndex()) {
-            // It lost its log, or this node did. Counting it could commit what no member holds.
+            // One of the two nodes lost its log. Counting the response could commit a missing
+            // entry.
             raft.note(
                     RaftEvent.Level.ERROR,
-                    "%x ignored MsgAppResp from %x for index %d behind last index %d",
+                    "%x ignored MsgAppResp from %x for index %d beyond last index %d",
                     raft.id(),
                     from,
                     index,
@@ -267,7 +282,7 @@ final class LeaderRole {
             case PROBE -> progress.becomeReplicate();
             case REPLICATE -> progress.inflights().freeUpTo(index);
             case SNAPSHOT -> {
-                // Whichever snapshot it got: the log can go on from there.
+                // The follower can catch up from the log, even if it restored a different snapshot.
                 if (progress.match() + 1 >= raft.log().firstIndex()) {
                     raft.note(
                             RaftEvent.Level.DEBUG,
@@ -317,7 +332,7 @@ final class LeaderRole {
                 message.index());
         long candidate = message.rejectHint();
         if (message.logTerm() > 0) {
-            // One probe for each term that differs, instead of one for each entry.
+            // Probe once per conflicting term instead of once per entry.
             candidate = raft.log().findConflictByTerm(candidate, message.logTerm());
         }
         if (!progress.maybeDecrement(message.index(), candidate)) {
@@ -336,8 +351,8 @@ final class LeaderRole {
     }
 
     /**
-     * Commits what a quorum holds. Only entries of the own term are counted; earlier ones follow
-     * along (§5.4.2).
+     * Advances the commit index to the index replicated on a quorum. Only entries of the current
+     * term are committed by counting replicas; earlier entries are committed with them (§5.4.2).
      */
     private boolean commit() {
         if (!raft.log().maybeCommit(raft.term(), raft.tracker().committed())) {
@@ -350,7 +365,7 @@ final class LeaderRole {
     private void heartbeatAnswered(Message message, Progress progress) {
         progress.setRecentActive(true);
         progress.resumeAppends();
-        // Lost appends are noticed here, an empty one is enough if the window is full.
+        // Recover from lost appends. If the inflight window is full, an empty append is enough.
         if (progress.match() < raft.log().lastIndex() || progress.state() == ProgressState.PROBE) {
             sendAppend(message.from(), progress, true);
         }
@@ -372,7 +387,7 @@ final class LeaderRole {
                 message.reject() ? "failed" : "succeeded",
                 message.from(),
                 progress);
-        // Success: the answer to the snapshot comes next. Failure: give it a heartbeat's time.
+        // After a success, wait for the snapshot's MsgAppResp. After a failure, wait one heartbeat.
         progress.pauseAppends();
     }
 
@@ -380,7 +395,7 @@ final class LeaderRole {
         if (from == raft.id()) {
             return;
         }
-        // Sending ahead would only lose more.
+        // Stop pipelining, because further appends would probably be lost too.
         if (progress.state() == ProgressState.REPLICATE) {
             progress.becomeProbe();
         }
@@ -449,7 +464,7 @@ final class LeaderRole {
 
     // ---- membership
 
-    /** A new configuration may need fewer acknowledgements, or have somebody to be probed. */
+    /** Reacts to a new configuration, which may have a smaller quorum or new peers to probe. */
     void configurationChanged() {
         if (commit()) {
             broadcastAppend();

@@ -10,15 +10,15 @@ import org.pdtoolkit.raft.tracker.Configuration;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * Changes of the group: checked when proposed, active when applied (thesis 4, with etcd's variant
- * of joint consensus).
+ * Handles membership changes. A change is validated when proposed and takes effect when applied
+ * (thesis 4, with etcd's variant of joint consensus).
  */
 final class Membership {
     private final Raft raft;
 
     /**
-     * At most one change may be unapplied: the next is accepted once {@code applied} has reached
-     * this index. May be too high, never too low.
+     * At most one change may be unapplied, so the next is accepted only once {@code applied}
+     * reaches this index. May be higher than the index of the pending change, but never lower.
      */
     private long pendingIndex;
 
@@ -39,9 +39,9 @@ final class Membership {
     }
 
     /**
-     * The proposals, with changes that cannot be accepted now replaced by empty entries.
+     * Returns the proposals, with each rejected membership change replaced by an empty entry.
      *
-     * @throws RaftException PROPOSAL_DROPPED if one of them cannot be read
+     * @throws RaftException PROPOSAL_DROPPED if a change cannot be decoded
      */
     List<Entry> checked(List<Entry> proposals) {
         List<Entry> result = proposals;
@@ -97,13 +97,17 @@ final class Membership {
             }
         }
         if (noChanges && change.isEnterJoint()) {
-            // It looks like leaving, but would be fatal to every node that applies it.
+            // This resembles leaving a joint configuration, but would crash every node that applies
+            // it.
             return "an empty conf change cannot enter a joint config";
         }
         return raft.config().disableConfChangeValidation() ? null : tryOut(change);
     }
 
-    /** With nothing pending, what cannot be done now can never be; applying it would be fatal. */
+    /**
+     * Dry-runs the change and returns its error, or null. No other change is pending, so a change
+     * that fails now would also fail on apply, where failure is fatal.
+     */
     private String tryOut(ConfChange change) {
         try {
             compute(change);
@@ -132,26 +136,27 @@ final class Membership {
                 raft.config().maxInflightBytes());
     }
 
-    /** Makes a committed change effective. */
+    /** Applies a committed change. */
     ConfState apply(ConfChange change) {
         try {
             return switchTo(compute(change));
         } catch (ConfChangeException e) {
-            throw new InvariantViolation("committed conf change " + change, e);
+            throw new InvariantViolation("cannot apply committed conf change " + change, e);
         }
     }
 
-    /** Starts over from what a snapshot or the storage says. */
+    /** Replaces the configuration with the one from a snapshot or the storage. */
     void restore(ConfState confState) {
         Configuration wanted = confState.toConfiguration();
         ProgressTracker restored;
         try {
             restored = changer().restore(wanted);
         } catch (ConfChangeException e) {
-            throw new InvariantViolation("impossible membership " + confState, e);
+            throw new InvariantViolation("cannot restore invalid configuration " + confState, e);
         }
         Invariant.check(
-                restored.configuration().equals(wanted), "membership was not restored faithfully");
+                restored.configuration().equals(wanted),
+                "the restored configuration differs from the stored one");
         switchTo(restored);
     }
 
@@ -164,7 +169,8 @@ final class Membership {
             return confState;
         }
         if (tracker.get(raft.id()) == null || raft.isLearner()) {
-            // Without stepping down it goes on replicating for the others until they elect one.
+            // A removed leader that does not step down keeps replicating until a new leader is
+            // elected.
             if (raft.config().stepDownOnRemoval()) {
                 raft.becomeFollower(raft.term(), Raft.NONE);
             }
@@ -172,12 +178,14 @@ final class Membership {
         }
         raft.leaderRole().configurationChanged();
         if (raft.transferee() != Raft.NONE && !configuration.voters().contains(raft.transferee())) {
-            raft.abortTransfer("target is no voter any more");
+            raft.abortTransfer("target is no longer a voter");
         }
         return confState;
     }
 
-    /** Whenever something was applied: leaves a joint configuration that asks for it. */
+    /**
+     * Proposes to leave an auto-leave joint configuration. Called whenever entries were applied.
+     */
     void leaveJointIfDue() {
         Configuration configuration = raft.tracker().configuration();
         if (raft.role() != Role.LEADER
@@ -190,7 +198,7 @@ final class Membership {
             raft.step(Message.builder(MessageType.PROP).entries(List.of(leave)).build());
             raft.emit(new RaftEvent.AutoLeaveStarted(configuration.toString()));
         } catch (RaftException e) {
-            // A transfer is under way; the next entry applied asks again.
+            // A leader transfer is in progress. Retry after the next applied entry.
             raft.note(
                     RaftEvent.Level.DEBUG,
                     "not initiating automatic transition out of joint configuration %s: %s",

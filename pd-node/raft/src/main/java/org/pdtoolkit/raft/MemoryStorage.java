@@ -6,14 +6,14 @@ import org.pdtoolkit.raft.RaftStorageException.Kind;
 import org.pdtoolkit.raft.invariant.Invariant;
 
 /**
- * Storage that lives in memory: the reference for others, and the cache a real one can be built
- * around. Thread: one owner; not synchronised.
+ * An in-memory {@link RaftStorage}. It is the reference implementation and can serve as the cache
+ * of a durable one. Not thread-safe.
  */
 public final class MemoryStorage implements RaftStorage {
     private HardState hardState = HardState.EMPTY;
     private Snapshot snapshot = Snapshot.EMPTY;
 
-    /** Index and term of the last entry cut off; 0/0 at first. */
+    /** Index and term of the last compacted entry, initially 0. */
     private long baseIndex;
 
     private long baseTerm;
@@ -61,7 +61,7 @@ public final class MemoryStorage implements RaftStorage {
             throw new RaftStorageException(Kind.COMPACTED);
         }
         Invariant.check(
-                until <= lastIndex() + 1, "until %d is behind last index %d", until, lastIndex());
+                until <= lastIndex() + 1, "until %d is beyond last index %d", until, lastIndex());
         if (entries.isEmpty()) {
             throw new RaftStorageException(Kind.UNAVAILABLE);
         }
@@ -82,8 +82,8 @@ public final class MemoryStorage implements RaftStorage {
     }
 
     /**
-     * Appends, replacing the suffix that {@code appended} overlaps; what lies at or below the base
-     * is ignored. A gap is fatal.
+     * Appends entries, replacing the suffix that they overlap. Entries at or below the compacted
+     * index are ignored. A gap is fatal.
      */
     public void append(List<Entry> appended) {
         if (appended.isEmpty()) {
@@ -97,24 +97,35 @@ public final class MemoryStorage implements RaftStorage {
         List<Entry> news = appended.subList(known, appended.size());
         long first = news.get(0).index();
         Invariant.check(
-                first <= lastIndex() + 1, "gap: entry %d behind last index %d", first, lastIndex());
+                first <= lastIndex() + 1,
+                "gap in the log: appending entry %d after last index %d",
+                first,
+                lastIndex());
         entries.subList(position(first), entries.size()).clear();
         entries.addAll(news);
     }
 
-    /** Drops all entries up to {@code index}. Errors: COMPACTED; behind the log is fatal. */
+    /**
+     * Discards all entries up to {@code index}. Throws COMPACTED if they are already discarded. An
+     * index beyond the end of the log is fatal.
+     */
     public void compact(long index) {
         if (index <= baseIndex) {
             throw new RaftStorageException(Kind.COMPACTED);
         }
         Invariant.check(
-                index <= lastIndex(), "compact %d is behind last index %d", index, lastIndex());
+                index <= lastIndex(),
+                "compact index %d is beyond last index %d",
+                index,
+                lastIndex());
         baseTerm = term(index);
         entries = new ArrayList<>(entries.subList(position(index) + 1, entries.size()));
         baseIndex = index;
     }
 
-    /** Replaces log and snapshot. Errors: SNAPSHOT_OUT_OF_DATE. */
+    /**
+     * Replaces the log with a snapshot. Throws SNAPSHOT_OUT_OF_DATE unless the snapshot is newer.
+     */
     public void applySnapshot(Snapshot newSnapshot) {
         if (!snapshot.isEmpty() && snapshot.index() >= newSnapshot.index()) {
             throw new RaftStorageException(Kind.SNAPSHOT_OUT_OF_DATE);
@@ -126,16 +137,19 @@ public final class MemoryStorage implements RaftStorage {
     }
 
     /**
-     * Makes {@code data} the snapshot at {@code index}; the log stays as it is.
+     * Stores {@code data} as the snapshot at {@code index}, without changing the log.
      *
-     * @param confState null = as in the last snapshot
+     * @param confState null to keep the configuration of the previous snapshot
      */
     public Snapshot createSnapshot(long index, ConfState confState, byte[] data) {
         if (index <= snapshot.index()) {
             throw new RaftStorageException(Kind.SNAPSHOT_OUT_OF_DATE);
         }
         Invariant.check(
-                index <= lastIndex(), "snapshot %d is behind last index %d", index, lastIndex());
+                index <= lastIndex(),
+                "snapshot index %d is beyond last index %d",
+                index,
+                lastIndex());
         ConfState kept = confState == null ? snapshot.confState() : confState;
         snapshot = new Snapshot(index, term(index), kept, data);
         return snapshot;

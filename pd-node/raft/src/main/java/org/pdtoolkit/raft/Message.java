@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What nodes say to each other, and a node to its storage threads. Which fields count depends on
- * the type; the others are 0, empty or false.
+ * A message between nodes, or between a node and its storage threads. The type determines which
+ * fields are used; the others are 0, empty or false.
  *
- * @param term 0 for local messages and for those that travel without one
+ * @param term 0 for local messages, proposals and read-index requests
  * @param logTerm term of the entry at {@code index}
- * @param snapshot {@link Snapshot#EMPTY} when there is none
- * @param rejectHint the refusing side's best guess where the logs may agree
- * @param context opaque, of length 0 when there is none; not copied
- * @param responses to be sent by the storage thread when its work is done
+ * @param snapshot {@link Snapshot#EMPTY} if there is none
+ * @param rejectHint the follower's guess of the last index at which the logs match
+ * @param context opaque, empty if there is none; not copied
+ * @param responses messages that the storage thread sends when its work is done
  */
 public record Message(
         MessageType type,
@@ -50,17 +50,17 @@ public record Message(
         responses = List.copyOf(responses);
     }
 
-    /** Whether {@code id} names a storage thread instead of a node. */
+    /** Returns whether {@code id} identifies a storage thread instead of a node. */
     public static boolean isStorageThread(long id) {
         return id == APPEND_THREAD || id == APPLY_THREAD;
     }
 
-    /** Context of the vote requests of a member that was asked to take over. */
+    /** Returns the context that marks a vote request as part of a leader transfer. */
     static byte[] transferMark() {
         return TRANSFER_MARK;
     }
 
-    /** Whether this vote request comes from a member that its leader asked to take over. */
+    /** Returns whether this vote request is part of a leader transfer. */
     public boolean isTransferCampaign() {
         return Arrays.equals(context, TRANSFER_MARK);
     }
@@ -114,7 +114,7 @@ public record Message(
                 + 31 * entries.hashCode();
     }
 
-    /** Builds a message; everything not set is absent. Not reusable after {@link #build}. */
+    /** Builds a message. Unset fields are 0, empty or false. Not reusable after {@link #build}. */
     public static final class Builder {
         private final MessageType type;
         private long to;

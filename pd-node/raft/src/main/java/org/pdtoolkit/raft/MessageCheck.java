@@ -2,11 +2,11 @@ package org.pdtoolkit.raft;
 
 import java.util.List;
 
-/** Finds messages that no correct peer sends and that would do harm. */
+/** Detects malformed messages that could corrupt the node's state. */
 final class MessageCheck {
     private MessageCheck() {}
 
-    /** What is wrong with a message from outside, null if nothing is. */
+    /** Returns why an incoming message is malformed, or null if it is valid. */
     static String defectOf(Message message) {
         return switch (message.type()) {
             case APP -> message.term() == 0 ? "no term" : defectOfAppend(message);
@@ -17,7 +17,7 @@ final class MessageCheck {
             case HEARTBEAT, VOTE, PRE_VOTE, VOTE_RESP, PRE_VOTE_RESP ->
                     message.term() == 0 ? "no term" : null;
             case PROP -> message.entries().isEmpty() ? "no entries" : null;
-            case READ_INDEX -> message.entries().size() != 1 ? "not one entry" : null;
+            case READ_INDEX -> message.entries().size() != 1 ? "expected exactly one entry" : null;
             case HUP,
                     BEAT,
                     APP_RESP,
@@ -37,7 +37,7 @@ final class MessageCheck {
         };
     }
 
-    /** Entries follow each other and the one before them; terms do not decrease. */
+    /** Checks that the entries have consecutive indexes and non-decreasing terms. */
     private static String defectOfAppend(Message message) {
         List<Entry> entries = message.entries();
         long term = message.logTerm();
@@ -50,7 +50,7 @@ final class MessageCheck {
                 return "entry " + entry.index() + " at position " + i;
             }
             if (entry.term() < term || entry.term() > message.term()) {
-                return "entry of term " + entry.term() + " behind one of term " + term;
+                return "entry of term " + entry.term() + " follows one of term " + term;
             }
             term = entry.term();
         }

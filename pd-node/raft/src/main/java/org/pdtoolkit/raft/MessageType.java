@@ -1,36 +1,39 @@
 package org.pdtoolkit.raft;
 
-/** Kinds of message. The number is part of the wire format and never changes. */
+/** The Raft message types. Their numbers are part of the wire format and must not change. */
 public enum MessageType {
     /** Election timeout, or an explicit request to campaign. */
     HUP("MsgHup", Kind.LOCAL),
     /** Heartbeat timeout at the leader. */
     BEAT("MsgBeat", Kind.LOCAL),
-    /** Proposal; travels without term and may be forwarded to the leader. */
+    /** A proposal. It has no term and may be forwarded to the leader. */
     PROP("MsgProp", Kind.REQUEST),
-    /** Leader to peer: entries behind (index, logTerm), and the leader's commit. */
+    /** Leader to peer: the entries after (index, logTerm), and the leader's commit index. */
     APP("MsgApp", Kind.REQUEST),
-    /** Peer to leader: equal up to index, or refused with a hint. */
+    /** Peer to leader: the logs match up to index, or the append is rejected with a hint. */
     APP_RESP("MsgAppResp", Kind.RESPONSE),
     /** Candidate to voter; (index, logTerm) is the candidate's last entry. */
     VOTE("MsgVote", Kind.REQUEST),
     VOTE_RESP("MsgVoteResp", Kind.RESPONSE),
     /** Leader to peer: a snapshot. */
     SNAP("MsgSnap", Kind.REQUEST),
-    /** Leader to peer: commit bounded by what the peer has, and the newest read position. */
+    /**
+     * Leader to peer: the commit index, capped at the peer's match index, and the latest read
+     * position.
+     */
     HEARTBEAT("MsgHeartbeat", Kind.REQUEST),
     HEARTBEAT_RESP("MsgHeartbeatResp", Kind.RESPONSE),
     /** Transport: the last message to {@code from} was not delivered. */
     UNREACHABLE("MsgUnreachable", Kind.LOCAL_RESPONSE),
     /** Transport: the snapshot to {@code from} arrived, or failed (reject). */
     SNAP_STATUS("MsgSnapStatus", Kind.LOCAL),
-    /** An election timeout period of the leader is over. */
+    /** Tells the leader to check its quorum, once per election timeout. */
     CHECK_QUORUM("MsgCheckQuorum", Kind.LOCAL),
-    /** Request to hand leadership to {@code from}. */
+    /** Request to transfer leadership to {@code from}. */
     TRANSFER_LEADER("MsgTransferLeader", Kind.REQUEST),
-    /** Leader to the chosen successor: campaign at once. */
+    /** Leader to the transfer target: campaign immediately. */
     TIMEOUT_NOW("MsgTimeoutNow", Kind.REQUEST),
-    /** Request for an index at which a read is linearizable; travels without term. */
+    /** Request for the index at which a read is linearizable. It has no term. */
     READ_INDEX("MsgReadIndex", Kind.REQUEST),
     READ_INDEX_RESP("MsgReadIndexResp", Kind.RESPONSE),
     PRE_VOTE("MsgPreVote", Kind.REQUEST),
@@ -43,7 +46,7 @@ public enum MessageType {
     STORAGE_APPLY("MsgStorageApply", Kind.LOCAL),
     /** Apply thread to core: these entries were applied. */
     STORAGE_APPLY_RESP("MsgStorageApplyResp", Kind.LOCAL_RESPONSE),
-    /** Request to a follower to act as if the leader were unknown. */
+    /** Tells a follower to forget its current leader. */
     FORGET_LEADER("MsgForgetLeader", Kind.REQUEST);
 
     private enum Kind {
@@ -63,13 +66,13 @@ public enum MessageType {
         this.kind = kind;
     }
 
-    /** Number on the wire. */
+    /** Returns the type's number on the wire. */
     public int number() {
         return ordinal();
     }
 
     /**
-     * The type with this number on the wire.
+     * Returns the type with the given wire number.
      *
      * @throws IllegalArgumentException if there is none
      */
@@ -80,17 +83,17 @@ public enum MessageType {
         return BY_NUMBER[number];
     }
 
-    /** Whether only the node itself or its storage threads may send it. */
+    /** Returns whether only the node itself or its storage threads may send this type. */
     public boolean isLocal() {
         return kind == Kind.LOCAL || kind == Kind.LOCAL_RESPONSE;
     }
 
-    /** Whether it answers something, hence must come from a known peer. */
+    /** Returns whether this type is a response, which must come from a known peer. */
     public boolean isResponse() {
         return kind == Kind.RESPONSE || kind == Kind.LOCAL_RESPONSE;
     }
 
-    /** The name etcd uses in its logs. */
+    /** Returns the name that etcd uses in its logs. */
     @Override
     public String toString() {
         return text;

@@ -3,9 +3,9 @@ package org.pdtoolkit.raft;
 import java.util.Objects;
 
 /**
- * A member of a group that is bootstrapped.
+ * An initial member of a new group.
  *
- * @param context handed to the application with the entry that adds the peer; not copied
+ * @param context passed to the application in the entry that adds the peer; not copied
  */
 public record Peer(long id, byte[] context) {
     public Peer {

@@ -3,8 +3,8 @@ package org.pdtoolkit.raft;
 import java.util.Arrays;
 
 /**
- * Reads protobuf fields one after the other; unknown ones can be skipped. Everything that is not
- * well-formed throws {@link IllegalArgumentException}.
+ * Reads protobuf fields sequentially and can skip unknown ones. Throws {@link
+ * IllegalArgumentException} on malformed input.
  */
 final class ProtoReader {
     private static final int VARINT = 0;
@@ -21,7 +21,7 @@ final class ProtoReader {
         this.data = data;
     }
 
-    /** Moves to the next field; false at the end. */
+    /** Moves to the next field. Returns false at the end of the input. */
     boolean next() {
         if (position == data.length) {
             return false;
@@ -52,7 +52,7 @@ final class ProtoReader {
         return Arrays.copyOfRange(data, position - length, position);
     }
 
-    /** Steps over the current field. */
+    /** Skips the current field. */
     void skip() {
         switch (wireType) {
             case VARINT -> varint();
@@ -73,14 +73,14 @@ final class ProtoReader {
     private int length() {
         long length = varint();
         if (length < 0 || length > data.length - position) {
-            throw new IllegalArgumentException("length " + length + " reaches behind the end");
+            throw new IllegalArgumentException("length " + length + " exceeds the remaining input");
         }
         return (int) length;
     }
 
     private void advance(int bytes) {
         if (bytes > data.length - position) {
-            throw new IllegalArgumentException("field " + field + " reaches behind the end");
+            throw new IllegalArgumentException("field " + field + " is truncated");
         }
         position += bytes;
     }
@@ -89,7 +89,7 @@ final class ProtoReader {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             if (position == data.length) {
-                throw new IllegalArgumentException("number reaches behind the end");
+                throw new IllegalArgumentException("varint is truncated");
             }
             byte next = data[position++];
             value |= (long) (next & 0x7f) << shift;
@@ -97,6 +97,6 @@ final class ProtoReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("number has more than ten bytes");
+        throw new IllegalArgumentException("varint is longer than ten bytes");
     }
 }

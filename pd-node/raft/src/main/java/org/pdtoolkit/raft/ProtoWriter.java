@@ -7,13 +7,13 @@ final class ProtoWriter {
     private byte[] buffer = new byte[32];
     private int size;
 
-    /** A number field; written even when 0. */
+    /** Writes a varint field, even if the value is 0. */
     void number(int field, long value) {
         varint((long) field << 3);
         varint(value);
     }
 
-    /** A field of bytes, or of an encoded message. */
+    /** Writes a length-delimited field: bytes or an encoded message. */
     void bytes(int field, byte[] value) {
         varint((long) field << 3 | 2);
         varint(value.length);

@@ -10,13 +10,13 @@ import org.pdtoolkit.raft.tracker.ProgressState;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * State of one node, the rules about terms, the changes of role and the two timers. What a role
- * does with a message lives in {@link Elections}, {@link LeaderRole}, {@link FollowerRole} and
- * {@link Membership}.
+ * The state of one node, with its term rules, role transitions and two timers. Message handling for
+ * each role is in {@link Elections}, {@link LeaderRole}, {@link FollowerRole} and {@link
+ * Membership}.
  *
  * <pre>
  * from           to             trigger
- * any            follower       higher term; leader of this term heard; election or quorum lost
+ * any            follower       higher term; message from the leader; election or quorum lost
  * not leader     pre-candidate  campaign with pre-vote
  * not leader     candidate      campaign, or pre-vote won
  * candidates     leader         election won
@@ -25,7 +25,7 @@ import org.pdtoolkit.raft.tracker.ProgressTracker;
 final class Raft {
     static final long NONE = 0;
 
-    /** Keeps a node that may not campaign from counting silent ticks without end. */
+    /** Prevents the election tick counter from overflowing on a node that cannot campaign. */
     private static final int ELAPSED_TICKS_MAX = 1 << 30;
 
     private final RaftConfig config;
@@ -43,20 +43,20 @@ final class Raft {
     private long leader;
     private boolean learner;
 
-    /** Whom leadership is being handed to, only at a leader. */
+    /** The target of the leader transfer in progress. Only set on a leader. */
     private long transferee;
 
-    /** What a candidate appends behind its empty entry if it wins this term. */
+    /** Entries that a candidate appends after its initial empty entry if it wins this term. */
     private List<Entry> opening = List.of();
 
     private int electionElapsed;
     private int heartbeatElapsed;
     private int randomizedElectionTicks;
 
-    /** May leave at once. */
+    /** Messages that may be sent immediately. */
     private List<Message> messages = new ArrayList<>();
 
-    /** May leave only when everything unstable so far is durable. */
+    /** Messages that may be sent only after all current unstable state is durable. */
     private List<Message> messagesAfterAppend = new ArrayList<>();
 
     private List<RaftEvent> events = new ArrayList<>();
@@ -115,7 +115,7 @@ final class Raft {
         }
     }
 
-    /** Ticks without a word from a leader after which this node campaigns. */
+    /** Returns the number of ticks without leader contact after which this node campaigns. */
     private int silenceTicksMax() {
         if (config.turnTicks() == 0 || leader == NONE) {
             return randomizedElectionTicks;
@@ -124,7 +124,7 @@ final class Raft {
         return (int) Math.min(turn, 2L * config.electionTicks() - 1);
     }
 
-    /** How many voters come before this node when the present leader has to be replaced. */
+    /** Returns how many voters campaign before this node if the current leader fails. */
     int turn() {
         IdSet voters = tracker.configuration().voters().all();
         int before = 0;
@@ -155,7 +155,7 @@ final class Raft {
     // ---- messages
 
     /**
-     * Takes a message after the checks on its sender.
+     * Processes a message whose sender has been validated.
      *
      * @throws RaftException PROPOSAL_DROPPED
      */
@@ -197,12 +197,12 @@ final class Raft {
         }
     }
 
-    /** False if the message must be dropped: a candidate asks while the leader is alive. */
+    /** Handles a higher term. Returns false to drop a vote request during the leader lease. */
     private boolean acceptHigherTerm(Message message) {
         MessageType type = message.type();
         if (type == MessageType.VOTE || type == MessageType.PRE_VOTE) {
-            // Sticking to a live leader keeps nodes that were cut off or removed from disturbing
-            // the group (thesis 4.2.3); a transfer asked for by that leader is no disturbance.
+            // Ignoring vote requests while the leader is alive stops partitioned or removed nodes
+            // from disrupting the group (thesis 4.2.3). A leader transfer is exempt.
             boolean inLease =
                     config.checkQuorum()
                             && leader != NONE
@@ -214,7 +214,7 @@ final class Raft {
         }
         if (type == MessageType.PRE_VOTE
                 || (type == MessageType.PRE_VOTE_RESP && !message.reject())) {
-            // The term of a pre-vote is one that no member has entered yet.
+            // Pre-vote messages carry a future term, so do not change the term.
             return true;
         }
         emit(new RaftEvent.HigherTermReceived(id(), term, type, message.from(), message.term()));
@@ -230,15 +230,16 @@ final class Raft {
         MessageType type = message.type();
         if ((config.checkQuorum() || config.preVote())
                 && (type == MessageType.HEARTBEAT || type == MessageType.APP)) {
-            // This node's term ran ahead while it was cut off. Its votes may be ignored as long as
-            // the leader lives, so the leader has to learn of the term in another way.
+            // This node raised its term while it was partitioned. Its vote requests may be ignored
+            // during the leader lease, so send a response that tells the leader the higher term.
             send(Message.builder(MessageType.APP_RESP).to(message.from()));
         } else if (type == MessageType.PRE_VOTE) {
-            // Silence could keep the others from ever winning a pre-vote, see the term in the
-            // answer.
+            // Reject instead of ignoring: the sender must learn this term, or it may never win a
+            // pre-vote.
             elections.reject(message);
         } else if (type == MessageType.STORAGE_APPEND_RESP) {
-            // Another leader may have overwritten these entries, with the write still queued.
+            // A newer leader may have overwritten these entries, and that write may still be
+            // queued.
             if (message.index() != 0) {
                 note(
                         RaftEvent.Level.INFO,
@@ -304,7 +305,7 @@ final class Raft {
 
     void becomePreCandidate() {
         Invariant.check(role != Role.LEADER, "leader cannot become pre-candidate");
-        // Nothing but the role: a member that loses a pre-vote must not have disturbed anybody.
+        // Do not change the term or the vote, so that a lost pre-vote does not disrupt the group.
         tracker.clearVotes();
         role = Role.PRE_CANDIDATE;
         leader = NONE;
@@ -328,13 +329,13 @@ final class Raft {
         Progress own = tracker.get(id());
         own.becomeReplicate();
         own.setRecentActive(true);
-        // There may be changes among the entries that were not applied yet.
+        // Assume that the unapplied entries include a membership change.
         membership.assumePendingUpTo(log.lastIndex());
         if (!leaderRole.append(List.of(Entry.emptyProposal()))) {
             throw new InvariantViolation("the empty entry of a new leader was refused");
         }
         if (!opening.isEmpty()) {
-            // An empty tail takes any size.
+            // This cannot fail: the size limit does not apply while no payload is uncommitted.
             leaderRole.append(opening);
             opening = List.of();
         }
@@ -343,7 +344,7 @@ final class Raft {
 
     /** See {@link RaftNode#proposeIfElected}. */
     void opening(List<Entry> entries) {
-        Invariant.check(role == Role.CANDIDATE, "only a candidate prepares its first entries");
+        Invariant.check(role == Role.CANDIDATE, "proposeIfElected requires the candidate role");
         opening = entries;
     }
 
@@ -352,7 +353,7 @@ final class Raft {
         leader = NONE;
     }
 
-    /** A message of the current leader arrived. */
+    /** Records a message from the current leader and resets the election timer. */
     void heardFromLeader(long from) {
         electionElapsed = 0;
         leader = from;
@@ -363,7 +364,7 @@ final class Raft {
         vote = to;
     }
 
-    /** Whether this node may become leader. */
+    /** Returns whether this node may become leader. */
     boolean isPromotable() {
         return tracker.get(id()) != null && !learner && !log.unstable().hasSnapshot();
     }
@@ -382,19 +383,19 @@ final class Raft {
 
     // ---- sending
 
-    /** Sends in the name and term of this node. */
+    /** Sends a message with this node's id and term. */
     void send(Message.Builder builder) {
         enqueue(builder.from(id()).term(term).build());
     }
 
-    /** Sends a vote request or answer, whose term the caller has set. */
+    /** Sends a vote request or response, whose term the caller has set. */
     void sendVote(Message.Builder builder) {
         Message message = builder.from(id()).build();
         Invariant.check(message.term() != 0, "a vote message must have a term");
         enqueue(message);
     }
 
-    /** Passes a request on to the leader in the name of its first sender. */
+    /** Forwards a request to the leader, keeping its original sender. */
     void forward(Message message, long messageTerm) {
         long from = message.from() == NONE ? id() : message.from();
         enqueue(message.toBuilder().from(from).to(leader).term(messageTerm).build());
@@ -405,11 +406,11 @@ final class Raft {
         if (type == MessageType.APP_RESP
                 || type == MessageType.VOTE_RESP
                 || type == MessageType.PRE_VOTE_RESP) {
-            // They promise something that must survive a crash: a vote, or entries (thesis 3.8,
-            // 10.2.1). The own vote and the leader's own acknowledgement count no earlier either.
+            // These responses acknowledge a vote or entries, which must be durable first (thesis
+            // 3.8, 10.2.1). This includes the responses that a node sends to itself.
             messagesAfterAppend.add(message);
         } else {
-            Invariant.check(message.to() != id(), "message to self would leave before the write");
+            Invariant.check(message.to() != id(), "a message to self must wait for the disk write");
             messages.add(message);
         }
     }
@@ -422,7 +423,7 @@ final class Raft {
         emit(new RaftEvent.Note(level, Texts.format(format, arguments)));
     }
 
-    // ---- what the outside takes away
+    // ---- output for Ready
 
     List<Message> messages() {
         return messages;
@@ -498,7 +499,7 @@ final class Raft {
         Progress own = newTracker.get(id());
         learner = own != null && own.isLearner();
         if (role == Role.LEADER && own != null && own.state() == ProgressState.PROBE) {
-            // It was removed, went on leading, and is back: a leader never probes itself.
+            // This leader was removed and added again while leading. A leader never probes itself.
             own.becomeReplicate();
         }
     }
@@ -539,7 +540,7 @@ final class Raft {
         return randomizedElectionTicks;
     }
 
-    /** For tests: overwrites the drawn timeout until the next draw. */
+    /** For tests: overrides the randomized election timeout until it is next reset. */
     void setRandomizedElectionTicks(int ticks) {
         randomizedElectionTicks = ticks;
     }

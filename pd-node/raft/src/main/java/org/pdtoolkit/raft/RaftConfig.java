@@ -3,34 +3,37 @@ package org.pdtoolkit.raft;
 import java.util.Objects;
 
 /**
- * Everything a node is told once.
+ * The configuration of a Raft node.
  *
- * @param id unsigned; neither 0 nor one of the two storage thread ids
- * @param electionTicks a follower campaigns after this many to twice as many silent ticks; ten
- *     times {@code heartbeatTicks} is good
- * @param heartbeatTicks a leader sends a heartbeat every so many ticks; at least 1
- * @param maxBytesPerMessage encoded bytes of entries in one message; 0 = one entry at a time
- * @param maxCommittedBytesPerReady encoded bytes handed out and not yet reported applied; 0 = as
+ * @param id unsigned; must not be 0 or a storage thread id
+ * @param electionTicks a follower campaigns after one to two times this many ticks without leader
+ *     contact; ten times {@code heartbeatTicks} is recommended
+ * @param heartbeatTicks ticks between heartbeats; at least 1
+ * @param maxBytesPerMessage maximum encoded size of the entries in one message; 0 means one entry
+ *     at a time
+ * @param maxCommittedBytesPerReady maximum encoded size of the entries being applied; 0 means
  *     {@code maxBytesPerMessage}
- * @param maxUncommittedBytes payload bytes in the leader's uncommitted tail; 0 = no limit
- * @param maxInflightMessages unacknowledged appends to one peer; at least 1
- * @param maxInflightBytes payload bytes of those; 0 = no limit, else at least {@code
- *     maxBytesPerMessage}
- * @param checkQuorum a leader without contact to a quorum steps down; followers that hear a leader
- *     ignore candidates
- * @param preVote campaigns ask first whether they could be won
- * @param applied last applied index, on restart; 0 = unknown, entries may be applied twice
- * @param disableProposalForwarding followers drop proposals instead of sending them to the leader
- * @param disableConfChangeValidation the application checks membership changes itself
- * @param stepDownOnRemoval a leader that is removed or demoted becomes a follower at once
- * @param asyncStorageWrites storage threads are told by message what to do; {@code advance} is not
- *     used
- * @param commitByVote a voter that rejects a candidate says what it knows to be committed; without
- *     it those who miss the news of a membership change can be unable to elect a leader (raft-rs)
- * @param turnTicks voters whose leader falls silent campaign one after the other, this many ticks
- *     apart, instead of after a random time, so that two of them seldom split the votes; 0 = random
- * @param random draws election timeouts
- * @param verify checks the whole state after every call; slow, on in tests
+ * @param maxUncommittedBytes maximum payload size of the leader's uncommitted entries; 0 means no
+ *     limit
+ * @param maxInflightMessages maximum number of unacknowledged appends per peer; at least 1
+ * @param maxInflightBytes maximum payload size of those appends; 0 for no limit, otherwise at least
+ *     {@code maxBytesPerMessage}
+ * @param checkQuorum whether a leader steps down without an active quorum, and followers ignore
+ *     vote requests during the leader lease
+ * @param preVote whether a node checks that it could win before it raises its term
+ * @param applied the last applied index on restart; with 0, entries may be applied twice
+ * @param disableProposalForwarding whether followers drop proposals instead of forwarding them
+ * @param disableConfChangeValidation whether validating membership changes is left to the
+ *     application
+ * @param stepDownOnRemoval whether a removed or demoted leader becomes a follower immediately
+ * @param asyncStorageWrites whether storage work is sent as messages to storage threads; {@code
+ *     advance} is then not used
+ * @param commitByVote whether vote rejections carry the commit index, as in raft-rs. Without it,
+ *     nodes that missed the commit of a membership change may be unable to elect a leader
+ * @param turnTicks if positive, voters that lose their leader campaign in id order, this many ticks
+ *     apart, to avoid split votes; 0 uses random timeouts
+ * @param random source of the randomized election timeouts
+ * @param verify whether to check all invariants after every call; slow, enabled in tests
  */
 public record RaftConfig(
         long id,
@@ -54,7 +57,7 @@ public record RaftConfig(
         int turnTicks,
         RandomSource random,
         boolean verify) {
-    /** For limits in bytes. */
+    /** Disables a byte limit. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     public RaftConfig {
@@ -69,7 +72,7 @@ public record RaftConfig(
         }
         atLeast("heartbeatTicks", heartbeatTicks, 1);
         atLeast("electionTicks", electionTicks, heartbeatTicks + 1L);
-        // Twice the timeout must still be an int.
+        // Twice the timeout must fit in an int.
         atMost("electionTicks", electionTicks, 1 << 29);
         atLeast("maxBytesPerMessage", maxBytesPerMessage, 0);
         atLeast("maxCommittedBytesPerReady", maxCommittedBytesPerReady, 0);
@@ -105,16 +108,16 @@ public record RaftConfig(
     long committedBytesMax() {
         long bytes =
                 maxCommittedBytesPerReady == 0 ? maxBytesPerMessage : maxCommittedBytesPerReady;
-        // A limit of 0 would never let anything be handed out; 1 means one entry at a time.
+        // A limit of 0 would block all entries. A limit of 1 returns one entry at a time.
         return Math.max(bytes, 1);
     }
 
-    /** A configuration with the defaults named at the fields of {@link Builder}. */
+    /** Returns a builder with the defaults given in the fields of {@link Builder}. */
     public static Builder builder(long id, RaftStorage storage) {
         return new Builder(id, storage);
     }
 
-    /** Collects a configuration; {@link #build} checks it. */
+    /** Builds a configuration. {@link #build} validates it. */
     public static final class Builder {
         private final long id;
         private final RaftStorage storage;
@@ -240,7 +243,7 @@ public record RaftConfig(
         }
 
         /**
-         * @throws IllegalArgumentException naming the field, its value and the bound it breaks
+         * @throws IllegalArgumentException with the field, its value and the violated limit
          */
         public RaftConfig build() {
             return new RaftConfig(

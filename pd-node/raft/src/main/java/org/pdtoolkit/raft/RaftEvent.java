@@ -5,11 +5,11 @@ import static org.pdtoolkit.raft.Texts.hex;
 import java.util.List;
 
 /**
- * Something worth logging that happened inside the core. Events are values: the server logs them,
- * tests assert them. The texts are the ones operators know from etcd; ids in them are hexadecimal.
+ * A loggable event in the core. The server logs events and tests assert on them. The messages match
+ * those of etcd, with ids in hexadecimal.
  */
 public sealed interface RaftEvent {
-    /** How much attention it deserves. */
+    /** The log level of an event. */
     enum Level {
         DEBUG,
         INFO,
@@ -17,14 +17,14 @@ public sealed interface RaftEvent {
         ERROR
     }
 
-    /** One line, without level and time. */
+    /** Returns the log message, without level and timestamp. */
     String text();
 
     default Level level() {
         return Level.INFO;
     }
 
-    /** Last entry and vote of a node that answers a candidate. */
+    /** The last entry and the vote of a node that handles a vote request. */
     record Ballot(long node, long lastTerm, long lastIndex, long vote) {
         @Override
         public String toString() {
@@ -33,7 +33,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** Who asks for a vote, and where its log ends. */
+    /** The sender of a vote request and the position of its last entry. */
     record Candidate(MessageType type, long from, long lastTerm, long lastIndex) {
         static Candidate of(Message request) {
             return new Candidate(
@@ -70,7 +70,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A membership took effect. */
+    /** A new configuration took effect. */
     record ConfigurationSwitched(long node, String configuration) implements RaftEvent {
         @Override
         public String text() {
@@ -78,7 +78,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The node took on a role, possibly the one it had. */
+    /** The node entered a role, which may be the same as before. */
     record RoleTaken(long node, Role role, long term) implements RaftEvent {
         @Override
         public String text() {
@@ -93,7 +93,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A campaign passed all guards. */
+    /** The node started a campaign. */
     record CampaignStarted(long node, long term) implements RaftEvent {
         @Override
         public String text() {
@@ -101,7 +101,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A vote was requested of {@code to}. */
+    /** The node sent a vote request to {@code to}. */
     record VoteRequested(
             long node, long lastTerm, long lastIndex, MessageType type, long to, long term)
             implements RaftEvent {
@@ -113,7 +113,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** An answer to a vote request arrived. */
+    /** The node received a vote response. */
     record VoteReceived(long node, MessageType type, boolean granted, long from, long term)
             implements RaftEvent {
         @Override
@@ -124,7 +124,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The state of the poll after an answer. */
+    /** The vote tally after a response. */
     record VotesCounted(long node, MessageType type, int granted, int rejected)
             implements RaftEvent {
         @Override
@@ -143,7 +143,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** This node refused a (pre-)vote. */
+    /** This node rejected a (pre-)vote request. */
     record VoteRejected(Ballot ballot, Candidate candidate, long term) implements RaftEvent {
         @Override
         public String text() {
@@ -151,7 +151,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** This node heard from a leader lately and did not answer a candidate. */
+    /** This node ignored a vote request because the leader lease has not expired. */
     record VoteIgnored(Ballot ballot, Candidate candidate, long term, int remainingTicks)
             implements RaftEvent {
         @Override
@@ -219,7 +219,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A proposal was dropped; the caller knows. */
+    /** A proposal was dropped. The caller also gets an exception. */
     record ProposalDropped(long node, String reason) implements RaftEvent {
         @Override
         public String text() {
@@ -227,7 +227,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The leader began to hand over. */
+    /** The leader started a leader transfer. */
     record TransferStarted(long node, long term, long to) implements RaftEvent {
         @Override
         public String text() {
@@ -235,7 +235,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A transfer ended without success, as far as this leader knows. */
+    /** The leader aborted a leader transfer. */
     record TransferAborted(long node, long term, long to, String reason) implements RaftEvent {
         @Override
         public String text() {
@@ -244,7 +244,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The transfer target has the whole log already. */
+    /** The leader sent TimeoutNow immediately because the target's log is up to date. */
     record TimeoutNowSent(long node, long to) implements RaftEvent {
         @Override
         public String text() {
@@ -254,7 +254,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** This node is asked to take over. */
+    /** This node received TimeoutNow as the target of a leader transfer. */
     record TimeoutNowReceived(long node, long term, long from) implements RaftEvent {
         @Override
         public String text() {
@@ -265,7 +265,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** An append differs from what this follower holds. */
+    /** An append conflicts with this follower's log. */
     record ConflictFound(long index, long existingTerm, long conflictingTerm) implements RaftEvent {
         @Override
         public String text() {
@@ -275,7 +275,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** Entries that may be on their way to the disk are replaced. */
+    /** Unstable entries were replaced, possibly while they were being written. */
     record UnstableReplaced(boolean everything, long index) implements RaftEvent {
         @Override
         public String text() {
@@ -285,7 +285,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A report that entries are durable came too late to mean anything. */
+    /** A stale acknowledgement of a disk write was ignored. */
     record StableIgnored(String entry) implements RaftEvent {
         @Override
         public String text() {
@@ -302,7 +302,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A snapshot replaced log and membership. */
+    /** A snapshot replaced the log and the configuration. */
     record SnapshotRestored(
             long node, long commit, long lastIndex, long lastTerm, long index, long term)
             implements RaftEvent {
@@ -315,7 +315,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** What became of a snapshot message. */
+    /** A snapshot message was restored or ignored. */
     record SnapshotHandled(long node, long commit, boolean restored, long index, long term)
             implements RaftEvent {
         @Override
@@ -326,7 +326,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The leader leaves a joint configuration by itself. */
+    /** The leader proposed to leave a joint configuration automatically. */
     record AutoLeaveStarted(String configuration) implements RaftEvent {
         @Override
         public String text() {
@@ -345,6 +345,6 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** Anything that only matters to someone who looks for it. */
+    /** A free-form diagnostic message. */
     record Note(Level level, String text) implements RaftEvent {}
 }

@@ -2,17 +2,19 @@ package org.pdtoolkit.raft;
 
 import java.util.Objects;
 
-/** An input that the core refused; its state is what it was before. */
+/** Signals that the core rejected an input. Its state is unchanged. */
 public final class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
+    /** The reason for the rejection. */
     public enum Kind {
-        /** No leader, a transfer under way, or too much uncommitted: retry later. */
+        /**
+         * There is no leader, a transfer is in progress, or too much is uncommitted. Retry later.
+         */
         PROPOSAL_DROPPED("raft proposal dropped"),
-        /** A message from outside that only this node may send to itself. */
+        /** A local-only message type arrived from the network. */
         STEP_LOCAL_MESSAGE("raft: cannot step raft local message"),
-        /** An answer from a node that is not in the group. */
+        /** A response came from a node that is not in the group. */
         STEP_PEER_NOT_FOUND("raft: cannot step as peer not found");
 
         private final String text;
@@ -25,7 +27,7 @@ public final class RaftException extends RuntimeException {
     private final Kind kind;
 
     public RaftException(Kind kind) {
-        // Expected and frequent (a proposal without leader), hence without stack trace.
+        // No stack trace, because this is expected and frequent, for example without a leader.
         super(Objects.requireNonNull(kind, "kind").text, null, false, false);
         this.kind = kind;
     }

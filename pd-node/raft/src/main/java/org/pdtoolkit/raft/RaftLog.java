@@ -8,10 +8,11 @@ import org.pdtoolkit.raft.invariant.Invariant;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
 /**
- * The log as the core sees it: what storage holds, overridden by what is not durable yet.
+ * The core's view of the log: the entries in storage, overlaid with the unstable entries.
  *
  * <p>Invariant: {@code applied <= applying <= committed <= lastIndex}. {@code applying} is the last
- * entry handed out for application, {@code applied} the last one reported back.
+ * index given to the application, and {@code applied} is the last index that it reported as
+ * applied.
  */
 final class RaftLog {
     /** Term of an index that was compacted away or does not exist. */
@@ -21,7 +22,7 @@ final class RaftLog {
     private final Unstable unstable;
     private final Consumer<RaftEvent> events;
 
-    /** Encoded bytes that may be handed out and not reported applied. */
+    /** Maximum encoded size of the entries being applied. */
     private final long applyingBytesMax;
 
     private long committed;
@@ -29,7 +30,7 @@ final class RaftLog {
     private long applied;
     private long applyingBytes;
 
-    /** Set while no more entries may be handed out, or the last hand-out was cut short. */
+    /** Whether the size limit was reached or truncated the last batch of committed entries. */
     private boolean applyingPaused;
 
     RaftLog(RaftStorage storage, long applyingBytesMax, Consumer<RaftEvent> events) {
@@ -74,7 +75,10 @@ final class RaftLog {
         return unstable.hasSnapshot() ? unstable.snapshot().index() : storage.lastIndex();
     }
 
-    /** Term at {@code index}, {@link #UNKNOWN_TERM} outside of [firstIndex - 1, lastIndex]. */
+    /**
+     * Returns the term at {@code index}, or {@link #UNKNOWN_TERM} outside [firstIndex - 1,
+     * lastIndex].
+     */
     long term(long index) {
         long term = unstable.term(index);
         if (term != UNKNOWN_TERM) {
@@ -89,11 +93,11 @@ final class RaftLog {
             if (e.kind() == Kind.COMPACTED || e.kind() == Kind.UNAVAILABLE) {
                 return UNKNOWN_TERM;
             }
-            throw new InvariantViolation("term of entry " + index, e);
+            throw new InvariantViolation("cannot read the term of entry " + index, e);
         }
     }
 
-    /** As {@link #term}, 0 when unknown. */
+    /** Like {@link #term}, but returns 0 if the term is unknown. */
     long termOrZero(long index) {
         return Math.max(term(index), 0);
     }
@@ -109,29 +113,33 @@ final class RaftLog {
     }
 
     /**
-     * Whether a log that ends with (term, index) holds all this one can have committed (§5.4.1).
+     * Returns whether a log that ends at (term, index) is at least as up to date as this one
+     * (§5.4.1).
      */
     boolean isUpToDate(long term, long index) {
         long lastTerm = lastTerm();
         return term > lastTerm || (term == lastTerm && index >= lastIndex());
     }
 
-    /** Adds entries, replacing what they overlap; returns the last index. */
+    /** Appends entries, replacing those that they overlap. Returns the last index. */
     long append(List<Entry> entries) {
         if (!entries.isEmpty()) {
             long after = entries.get(0).index() - 1;
             Invariant.check(
-                    after >= committed, "append behind %d, committed is %d", after, committed);
+                    after >= committed,
+                    "append after %d would overwrite committed entries up to %d",
+                    after,
+                    committed);
             unstable.append(entries);
         }
         return lastIndex();
     }
 
     /**
-     * Takes the entries of a leader if this log holds (prevTerm, prevIndex). Only a real conflict
-     * truncates: an old append that arrives late must not take away newer entries.
+     * Appends a leader's entries if this log contains (prevTerm, prevIndex). Truncates only on a
+     * conflict, so that a delayed append cannot remove newer entries.
      *
-     * @return false if it does not hold that entry
+     * @return false if the log does not contain that entry
      */
     boolean maybeAppend(long prevTerm, long prevIndex, List<Entry> entries, long leaderCommit) {
         if (!matchesTerm(prevTerm, prevIndex)) {
@@ -150,7 +158,9 @@ final class RaftLog {
         return true;
     }
 
-    /** Index of the first entry that is new or differs; 0 if all are there already. */
+    /**
+     * Returns the index of the first new or conflicting entry, or 0 if the log contains them all.
+     */
     long findConflict(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
@@ -167,12 +177,12 @@ final class RaftLog {
     }
 
     /**
-     * Largest index up to {@code index} whose term is at most {@code term}: both sides of a refused
-     * append use it to skip whole terms. An index whose term is unknown ends the search too.
+     * Returns the largest index up to {@code index} whose term is unknown or at most {@code term}.
+     * After a rejected append, both leader and follower use this to skip whole terms.
      */
     long findConflictByTerm(long index, long term) {
         for (long i = index; i > 0; i--) {
-            // An unknown term is negative, hence never greater.
+            // An unknown term is negative, so it also ends the search.
             if (term(i) <= term) {
                 return i;
             }
@@ -184,14 +194,17 @@ final class RaftLog {
         if (index > committed) {
             Invariant.check(
                     index <= lastIndex(),
-                    "commit %d is behind last index %d; was the log corrupted, cut or lost?",
+                    "commit %d is beyond last index %d; was the log corrupted, truncated or lost?",
                     index,
                     lastIndex());
             committed = index;
         }
     }
 
-    /** Commits {@code index} if its entry is of {@code term}; false if nothing moved. */
+    /**
+     * Commits {@code index} if its entry has {@code term}. Returns whether the commit index
+     * advanced.
+     */
     boolean maybeCommit(long term, long index) {
         if (index <= committed || !matchesTerm(term, index)) {
             return false;
@@ -210,7 +223,7 @@ final class RaftLog {
                 && applying < appliableUntil(allowUnstable);
     }
 
-    /** Committed entries that can be applied now. */
+    /** Returns the committed entries that can be applied now. */
     List<Entry> nextCommitted(boolean allowUnstable) {
         if (!hasNextCommitted(allowUnstable)) {
             return List.of();
@@ -224,15 +237,15 @@ final class RaftLog {
         return entries;
     }
 
-    /** Notes that entries up to {@code index} were handed out. */
+    /** Records that the entries up to {@code index} were given to the application. */
     void acceptApplying(long index, long bytes, boolean allowUnstable) {
-        Invariant.check(index <= committed, "applying %d is behind committed %d", index, committed);
+        Invariant.check(index <= committed, "applying %d is beyond committed %d", index, committed);
         applying = index;
         applyingBytes += bytes;
         applyingPaused = applyingBytes >= applyingBytesMax || index < appliableUntil(allowUnstable);
     }
 
-    /** Notes that entries up to {@code index} were applied. */
+    /** Records that the entries up to {@code index} were applied. */
     void appliedTo(long index, long bytes) {
         Invariant.check(
                 index >= applied && index <= committed,
@@ -260,19 +273,19 @@ final class RaftLog {
         return unstable.hasSnapshot() ? unstable.snapshot() : storage.snapshot();
     }
 
-    /** Entries from {@code from} on, limited; null if they were compacted. */
+    /** Returns up to {@code bytesMax} of entries starting at {@code from}, or null if compacted. */
     List<Entry> entries(long from, long bytesMax) {
         return from > lastIndex() ? List.of() : slice(from, lastIndex() + 1, bytesMax);
     }
 
-    /** Entries {@code [from, until)}, limited to {@code bytesMax}; null if they were compacted. */
+    /** Returns the entries {@code [from, until)} up to {@code bytesMax}, or null if compacted. */
     List<Entry> slice(long from, long until, long bytesMax) {
         if (from < firstIndex()) {
             return null;
         }
         Invariant.check(
                 from <= until && until <= lastIndex() + 1,
-                "slice [%d, %d) is behind last index %d",
+                "slice [%d, %d) is out of bounds, last index is %d",
                 from,
                 until,
                 lastIndex());
@@ -292,7 +305,7 @@ final class RaftLog {
 
     /** Adds the unstable entries that still fit. */
     private List<Entry> joined(List<Entry> stable, long until, long bytesMax) {
-        // Not every storage keeps to the limit.
+        // A storage may return more than the limit.
         long used = Entry.encodedSize(stable);
         if (used >= bytesMax) {
             return stable;
@@ -314,7 +327,7 @@ final class RaftLog {
             if (e.kind() == Kind.COMPACTED) {
                 return null;
             }
-            throw new InvariantViolation("entries [" + from + ", " + until + ")", e);
+            throw new InvariantViolation("cannot read entries [" + from + ", " + until + ")", e);
         }
     }
 

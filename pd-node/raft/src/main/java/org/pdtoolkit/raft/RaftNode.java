@@ -7,18 +7,18 @@ import org.pdtoolkit.raft.tracker.Progress;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * One member of a Raft group. Every call runs to completion and never blocks; what has to happen
- * outside is handed out by {@link #ready} and confirmed by {@link #advance}.
+ * One member of a Raft group, like etcd's RawNode. No call blocks. {@link #ready} returns the work
+ * for the application, and {@link #advance} confirms that it is done.
  *
- * <p>Thread: one owner at a time, not synchronised. Errors: {@link RaftException} for refused
- * input; {@link org.pdtoolkit.raft.invariant.InvariantViolation} means that the node must stop.
+ * <p>Not thread-safe. Rejected input throws {@link RaftException}. After an {@link
+ * org.pdtoolkit.raft.invariant.InvariantViolation} the node must stop.
  */
 public final class RaftNode {
     private final Raft raft;
     private final boolean async;
     private final boolean verify;
 
-    /** What the application knows from the last Ready; it is told only of differences. */
+    /** The states as of the last Ready. A Ready contains a state only if it has changed. */
     private SoftState lastSoftState;
 
     private HardState lastHardState;
@@ -26,12 +26,15 @@ public final class RaftNode {
     /** Between {@code ready} and {@code advance}, synchronous mode only. */
     private boolean readyAccepted;
 
-    /** Becomes true by itself once the last Ready is done: own answers, and what is durable. */
+    /**
+     * Messages that {@link #advance} delivers to this node: its own acknowledgements and storage
+     * responses.
+     */
     private List<Message> onAdvance = new ArrayList<>();
 
     /**
-     * Starts a node from what its storage holds; nothing is emitted until something changes, except
-     * committed entries behind {@code applied}.
+     * Starts a node from its storage. Until something changes, a Ready contains only the committed
+     * entries after {@code applied}.
      */
     public RaftNode(RaftConfig config) {
         raft = new Raft(config);
@@ -43,9 +46,9 @@ public final class RaftNode {
     }
 
     /**
-     * Makes {@code peers} the first members of a new group. Every member has to be given the same
-     * list. The first Ready commits one entry for each peer, which the application applies like any
-     * other change.
+     * Bootstraps a new group with {@code peers} as its members. Every member must use the same
+     * list. The first Ready contains one committed entry per peer, which the application applies
+     * like any other change.
      *
      * @throws IllegalArgumentException if there are no peers
      * @throws IllegalStateException if the storage is not empty
@@ -58,7 +61,7 @@ public final class RaftNode {
             throw new IllegalStateException(
                     "cannot bootstrap: storage already reaches index " + raft.log().lastIndex());
         }
-        // Everything that follows is new to the application.
+        // Make the first Ready include the hard state.
         lastHardState = HardState.EMPTY;
         raft.becomeFollower(1, Raft.NONE);
         List<Entry> entries = new ArrayList<>(peers.size());
@@ -70,21 +73,21 @@ public final class RaftNode {
         }
         raft.log().append(entries);
         raft.log().commitTo(entries.size());
-        // Now, so that the node can campaign before it has applied the entries.
+        // Apply the changes now, so that the node can campaign before the application applies them.
         for (Peer peer : peers) {
             raft.membership().apply(ConfChange.of(ChangeType.ADD_NODE, peer.id(), new byte[0]));
         }
         checked();
     }
 
-    /** Lets one tick of the logical clock pass. */
+    /** Advances the logical clock by one tick. */
     public void tick() {
         raft.tick();
         checked();
     }
 
     /**
-     * Takes a message from another node or from a storage thread.
+     * Processes a message from another node or from a storage thread.
      *
      * @throws RaftException STEP_LOCAL_MESSAGE, STEP_PEER_NOT_FOUND, PROPOSAL_DROPPED
      */
@@ -126,20 +129,20 @@ public final class RaftNode {
     }
 
     /**
-     * Proposes an entry. It may still be lost; whoever proposes sees that by it not being applied.
+     * Proposes an entry. A proposal can be lost without notice, so the caller needs a timeout.
      *
      * @param data not copied
-     * @throws RaftException PROPOSAL_DROPPED if it is certain that nothing was appended here
+     * @throws RaftException PROPOSAL_DROPPED if the proposal was certainly not appended
      */
     public void propose(byte[] data) {
         proposeEntries(List.of(Entry.proposal(data)));
     }
 
     /**
-     * Proposes several entries at once: they are appended next to each other or not at all.
+     * Proposes several entries, which are appended consecutively or not at all.
      *
      * @param batch not empty; the data is not copied
-     * @throws RaftException PROPOSAL_DROPPED if it is certain that nothing was appended here
+     * @throws RaftException PROPOSAL_DROPPED if the proposal was certainly not appended
      */
     public void propose(List<byte[]> batch) {
         if (batch.isEmpty()) {
@@ -149,9 +152,9 @@ public final class RaftNode {
     }
 
     /**
-     * Sets what this node, a candidate, appends if it wins the present term: right behind the empty
-     * entry of a new leader, so that it reaches the others with that one. Replaces what was set
-     * before in the term, and is forgotten when the next begins.
+     * Sets the entries that this candidate appends if it wins the current term. They directly
+     * follow the new leader's empty entry and are replicated with it. Each call replaces the
+     * previous entries, and the next campaign discards them.
      *
      * @param batch the data is not copied
      */
@@ -172,8 +175,8 @@ public final class RaftNode {
     }
 
     /**
-     * Proposes a membership change. A leader that cannot accept it now appends an empty entry
-     * instead, without telling; see {@link RaftEvent.ConfChangeIgnored}.
+     * Proposes a membership change. A leader that cannot accept it appends an empty entry instead,
+     * and reports this only as {@link RaftEvent.ConfChangeIgnored}.
      *
      * @throws RaftException PROPOSAL_DROPPED
      */
@@ -182,17 +185,20 @@ public final class RaftNode {
         stepUnchecked(Message.builder(MessageType.PROP).entries(List.of(entry)).build());
     }
 
-    /** Whether this node leads and would ignore a change, since another may still be unapplied. */
+    /**
+     * Returns whether this node is the leader and would ignore a change because another may be
+     * pending.
+     */
     public boolean changePending() {
         return raft.role() == Role.LEADER
                 && raft.membership().pendingIndex() > raft.log().applied();
     }
 
     /**
-     * Makes a committed change effective. To be called for every change that the application
-     * applies and does not reject for reasons of its own.
+     * Applies a committed membership change. Call for every change that the application does not
+     * reject.
      *
-     * @return the membership from now on, to be kept with the applied state
+     * @return the new configuration, which must be stored with the applied state
      */
     public ConfState applyConfChange(ConfChange change) {
         ConfState confState = raft.membership().apply(change);
@@ -201,8 +207,8 @@ public final class RaftNode {
     }
 
     /**
-     * Asks for an index from which on a read is linearizable; the answer is a {@link ReadState}
-     * with the same context. Requests may be lost: retry after a while.
+     * Requests the index at which a read is linearizable. The result is a {@link ReadState} with
+     * the same context. A request can be lost, so retry after a timeout.
      */
     public void readIndex(byte[] context) {
         stepUnchecked(
@@ -211,13 +217,13 @@ public final class RaftNode {
                         .build());
     }
 
-    /** Asks the leader to hand leadership to {@code target}; may silently fail. */
+    /** Asks the leader to transfer leadership to {@code target}. May fail silently. */
     public void transferLeader(long target) {
         stepUnchecked(Message.builder(MessageType.TRANSFER_LEADER).from(target).build());
     }
 
     /**
-     * How many voters come before this node when the leader that it follows has to be replaced.
+     * Returns how many voters campaign before this node if the current leader fails.
      *
      * @see RaftConfig#turnTicks
      */
@@ -225,27 +231,27 @@ public final class RaftNode {
         return raft.turn();
     }
 
-    /** Whether this node may become leader. */
+    /** Returns whether this node may become leader. */
     public boolean isPromotable() {
         return raft.isPromotable();
     }
 
-    /** Lets a follower act as if it had no leader, until one is heard of again. */
+    /** Makes a follower forget its leader until it next receives a message from a leader. */
     public void forgetLeader() {
         stepUnchecked(Message.builder(MessageType.FORGET_LEADER).build());
     }
 
-    /** The last message to {@code id} could not be delivered. */
+    /** Reports that the last message to {@code id} could not be delivered. */
     public void reportUnreachable(long id) {
         stepUnchecked(Message.builder(MessageType.UNREACHABLE).from(id).build());
     }
 
-    /** Sending a snapshot to {@code id} has ended. Failures must be reported. */
+    /** Reports the result of sending a snapshot to {@code id}. Failures must be reported. */
     public void reportSnapshot(long id, boolean success) {
         stepUnchecked(Message.builder(MessageType.SNAP_STATUS).from(id).reject(!success).build());
     }
 
-    /** Whether {@link #ready} would hold anything. */
+    /** Returns whether {@link #ready} would return any work. */
     public boolean hasReady() {
         RaftLog log = raft.log();
         return !raft.messages().isEmpty()
@@ -272,11 +278,10 @@ public final class RaftNode {
     }
 
     /**
-     * Takes what has to be done next. In synchronous mode {@link #advance} must follow before the
-     * next call.
+     * Returns the pending work. In synchronous mode, call {@link #advance} before the next call.
      */
     public Ready ready() {
-        Invariant.check(!readyAccepted, "ready without advance");
+        Invariant.check(!readyAccepted, "ready() called twice without advance()");
         RaftLog log = raft.log();
         HardState hardState = hardStateChanged() ? raft.hardState() : HardState.EMPTY;
         List<Entry> entries = log.unstable().nextEntries();
@@ -350,10 +355,10 @@ public final class RaftNode {
         }
     }
 
-    /** Everything in the last Ready is done. Synchronous mode only. */
+    /** Confirms that the last Ready has been processed. Synchronous mode only. */
     public void advance() {
-        Invariant.check(!async, "advance in asynchronous mode");
-        Invariant.check(readyAccepted, "advance without ready");
+        Invariant.check(!async, "advance() called in asynchronous mode");
+        Invariant.check(readyAccepted, "advance() called without ready()");
         readyAccepted = false;
         List<Message> due = onAdvance;
         onAdvance = new ArrayList<>();
@@ -369,7 +374,7 @@ public final class RaftNode {
         }
     }
 
-    /** A copy of the whole state; not for hot paths. */
+    /** Returns a copy of the node's state. Not for hot paths. */
     public Status status() {
         List<Status.PeerProgress> peers = new ArrayList<>();
         ProgressTracker tracker = raft.tracker();
@@ -406,7 +411,7 @@ public final class RaftNode {
         return raft.term();
     }
 
-    /** The leader this node follows or is; 0 = unknown. */
+    /** Returns the id of the current leader, or 0 if it is unknown. */
     public long leader() {
         return raft.leader();
     }
@@ -415,12 +420,12 @@ public final class RaftNode {
         return raft.role();
     }
 
-    /** Last index known to be committed. */
+    /** Returns the last index known to be committed. */
     public long committed() {
         return raft.log().committed();
     }
 
-    /** Last index reported as applied. */
+    /** Returns the last index reported as applied. */
     public long applied() {
         return raft.log().applied();
     }
@@ -429,7 +434,7 @@ public final class RaftNode {
         return raft.log().lastIndex();
     }
 
-    /** Whom leadership is being handed to; 0 = none. */
+    /** Returns the target of the leader transfer in progress, or 0. */
     public long transferee() {
         return raft.transferee();
     }

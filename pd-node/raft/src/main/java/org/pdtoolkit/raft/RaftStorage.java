@@ -3,42 +3,42 @@ package org.pdtoolkit.raft;
 import java.util.List;
 
 /**
- * Read access to what is durable. The core never writes: it hands out what to write in {@link
- * Ready} and sees it here afterwards.
+ * Read access to the durable state. The core never writes: the application persists each {@link
+ * Ready}, and the core then reads the result here.
  *
- * <p>Thread: called by the owner of the core only, often; the answers should come from memory.
- * Errors: {@link RaftStorageException}, by kind.
+ * <p>Called often and only on the core's thread, so results should come from memory. Errors are
+ * thrown as {@link RaftStorageException}.
  */
 public interface RaftStorage {
-    /** What a restart starts from. Asked once. */
+    /** Returns the saved hard state and configuration. Called once, at startup. */
     InitialState initialState();
 
     /**
-     * Entries {@code [from, until)}, cut to the longest prefix of at most {@code bytesMax} encoded
-     * bytes, but never less than one. May be cut further.
+     * Returns the entries {@code [from, until)}, limited to {@code bytesMax} encoded bytes but at
+     * least one entry. May return fewer.
      *
      * <p>Errors: COMPACTED if {@code from} is below the first index; UNAVAILABLE.
      */
     List<Entry> entries(long from, long until, long bytesMax);
 
     /**
-     * Term of the entry at {@code index} in {@code [firstIndex - 1, lastIndex]}.
+     * Returns the term of the entry at {@code index}, in {@code [firstIndex - 1, lastIndex]}.
      *
-     * <p>Errors: COMPACTED below, UNAVAILABLE above.
+     * <p>Errors: COMPACTED below that range, UNAVAILABLE above it.
      */
     long term(long index);
 
-    /** Index of the first entry that can be read; one behind the last that was cut off. */
+    /** Returns the index of the first readable entry, which follows the last compacted one. */
     long firstIndex();
 
-    /** Index of the last entry; {@code firstIndex() - 1} when there is none. */
+    /** Returns the index of the last entry, or {@code firstIndex() - 1} if the log is empty. */
     long lastIndex();
 
     /**
-     * A snapshot to send to a peer that is too far behind; its index is at least {@code firstIndex
-     * - 1} and at most what was applied.
+     * Returns a snapshot for a peer that needs compacted entries. Its index is between {@code
+     * firstIndex - 1} and the applied index.
      *
-     * <p>Errors: SNAPSHOT_TEMPORARILY_UNAVAILABLE; the core asks again later.
+     * <p>Errors: SNAPSHOT_TEMPORARILY_UNAVAILABLE, after which the core retries later.
      */
     Snapshot snapshot();
 

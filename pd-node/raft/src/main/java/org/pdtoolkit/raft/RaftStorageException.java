@@ -2,11 +2,13 @@ package org.pdtoolkit.raft;
 
 import java.util.Objects;
 
-/** A request to the storage that it cannot serve, for one of four expected reasons. */
+/**
+ * Signals that the storage cannot serve a request, for one of the expected reasons in {@link Kind}.
+ */
 public final class RaftStorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
+    /** The reason for the failure. */
     public enum Kind {
         COMPACTED("requested index is unavailable due to compaction"),
         UNAVAILABLE("requested entry at index is unavailable"),

@@ -1,12 +1,12 @@
 package org.pdtoolkit.raft;
 
-/** Where the core gets its randomness from; equal sources and inputs give equal outputs. */
+/** The core's source of randomness. The core is deterministic for a given source and inputs. */
 @FunctionalInterface
 public interface RandomSource {
-    /** A number in {@code [0, bound)}, evenly distributed. */
+    /** Returns a uniformly distributed number in {@code [0, bound)}. */
     int nextInt(int bound);
 
-    /** The sequence that belongs to {@code seed} (SplitMix64). */
+    /** Returns a SplitMix64 generator with the given seed. */
     static RandomSource seeded(long seed) {
         long[] state = {seed};
         return bound -> {

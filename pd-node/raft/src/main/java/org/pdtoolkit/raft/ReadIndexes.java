@@ -6,15 +6,15 @@ import java.util.List;
 import org.pdtoolkit.raft.tracker.Progress;
 
 /**
- * Linearizable reads without log entries (thesis 6.4). A leader notes its commit index, lets a
- * quorum confirm that it still leads, and answers with that index.
+ * Linearizable reads without log entries (thesis 6.4). The leader records its commit index,
+ * confirms its leadership with a quorum, and responds with that index.
  *
- * <p>Requests are counted: the position of a request is the number of reads up to and including it
- * since this leadership began. Heartbeats carry the newest position, answers echo it, so one round
- * confirms everything that came before and repeated requests cannot be mixed up.
+ * <p>Each request has a position, which is its sequence number within this leader's term.
+ * Heartbeats carry the latest position and responses echo it. One round therefore confirms all
+ * earlier requests, and a retried request cannot be confused with the original.
  */
 final class ReadIndexes {
-    /** Requests may be lost anywhere, so a flood while nothing can be confirmed is cut here. */
+    /** Maximum number of pending requests. Further ones are dropped, and callers retry. */
     private static final int REQUESTS_MAX = 1 << 16;
 
     private static final byte[] NO_CONTEXT = {};
@@ -23,13 +23,13 @@ final class ReadIndexes {
 
     private final Raft raft;
 
-    /** Reads of this leadership that were confirmed. */
+    /** The number of reads confirmed in this leader's term. */
     private long confirmed;
 
-    /** Not confirmed yet; the first has position {@code confirmed + 1}. */
+    /** Unconfirmed requests. The first has position {@code confirmed + 1}. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    /** Came before this leader had committed anything in its term. */
+    /** Requests that arrived before this leader committed an entry in its term. */
     private List<Message> parked = new ArrayList<>();
 
     private List<ReadState> readStates = new ArrayList<>();
@@ -39,22 +39,22 @@ final class ReadIndexes {
     }
 
     /**
-     * A term or leadership ends. Parked requests stay: if this node leads again they are answered
-     * late, with the commit index of then, which is legal.
+     * Drops the unconfirmed requests when the term or role changes. Parked requests are kept: if
+     * this node leads again, it can safely serve them with its commit index at that time.
      */
     void reset() {
         confirmed = 0;
         waiting.clear();
     }
 
-    /** A request at the leader. */
+    /** Handles a read-index request on the leader. */
     void request(Message request) {
         if (waiting.size() + parked.size() >= REQUESTS_MAX) {
             raft.note(RaftEvent.Level.WARN, "%x too many reads; dropping one", raft.id());
             return;
         }
         if (!hasCommittedInTerm()) {
-            // The commit index may lag behind what an earlier leader has acknowledged.
+            // The commit index may still be lower than one that an earlier leader acknowledged.
             parked.add(request);
         } else {
             serve(request);
@@ -80,7 +80,7 @@ final class ReadIndexes {
         raft.leaderRole().broadcastHeartbeat();
     }
 
-    /** The first entry of the term is committed. */
+    /** Serves the parked requests once the first entry of the term is committed. */
     void releaseParked() {
         if (parked.isEmpty() || !hasCommittedInTerm()) {
             return;
@@ -96,7 +96,7 @@ final class ReadIndexes {
         return confirmed + waiting.size();
     }
 
-    /** What heartbeats carry now. */
+    /** Returns the context for the next heartbeat, which encodes the latest position. */
     byte[] heartbeatContext() {
         if (waiting.isEmpty()) {
             return NO_CONTEXT;
@@ -109,7 +109,7 @@ final class ReadIndexes {
         return context;
     }
 
-    /** A heartbeat was answered. */
+    /** Records the read position in a heartbeat response. */
     void acknowledged(Message answer, Progress from) {
         byte[] context = answer.context();
         if (context.length != Long.BYTES || waiting.isEmpty()) {
@@ -125,7 +125,7 @@ final class ReadIndexes {
         }
     }
 
-    /** Answers all reads that a quorum has confirmed. */
+    /** Responds to all reads that a quorum has confirmed. */
     void advance() {
         if (waiting.isEmpty()) {
             return;
@@ -150,7 +150,7 @@ final class ReadIndexes {
         }
     }
 
-    /** The leader answered a request of this follower. */
+    /** Handles the leader's response to this follower's request. */
     void answered(Message answer) {
         if (answer.entries().size() != 1) {
             raft.note(
@@ -176,7 +176,7 @@ final class ReadIndexes {
         readStates = new ArrayList<>();
     }
 
-    /** For checks: requests that are not answered yet. */
+    /** Returns the number of pending requests, for invariant checks. */
     int openRequests() {
         return waiting.size() + parked.size();
     }

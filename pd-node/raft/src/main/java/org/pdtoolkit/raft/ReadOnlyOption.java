@@ -1,12 +1,12 @@
 package org.pdtoolkit.raft;
 
-/** How a leader makes sure that it still is one before it answers a read request. */
+/** How a leader confirms its leadership before it serves a read. */
 public enum ReadOnlyOption {
     /** One round of heartbeats. */
     SAFE,
     /**
-     * Trusts the lease that check-quorum maintains. Wrong if clocks drift without bound, and while
-     * leadership is handed over: the votes for a target pass leases.
+     * Relies on the leader lease maintained by check-quorum. Unsafe with unbounded clock drift, and
+     * during a leader transfer, whose vote requests override the lease.
      */
     LEASE_BASED
 }

@@ -3,9 +3,9 @@ package org.pdtoolkit.raft;
 import java.util.Arrays;
 
 /**
- * A confirmed read: it may be served from any state that has applied {@code index}.
+ * A confirmed read, which may be served once {@code index} is applied.
  *
- * @param context the bytes the request came with
+ * @param context the context of the request
  */
 public record ReadState(long index, byte[] context) {
     @Override

@@ -3,22 +3,23 @@ package org.pdtoolkit.raft;
 import java.util.List;
 
 /**
- * What the application has to do next, in this order: (1) persist hard state, entries (cutting what
- * they overlap) and snapshot, forced to stable media if {@code mustSync}; (2) send the messages;
- * (3) apply the snapshot, then the committed entries one by one, calling {@link
- * RaftNode#applyConfChange} for membership changes; (4) {@link RaftNode#advance}. A leader may send
- * its {@code APP} messages before (1) has finished, and a candidate its {@code VOTE} messages if
- * there are neither entries nor a snapshot to persist; nothing else may leave early.
+ * The work that the application must do next, in this order: (1) persist the hard state, the
+ * entries (replacing those that they overlap) and the snapshot, with an fsync if {@code mustSync};
+ * (2) send the messages; (3) apply the snapshot and then the committed entries, calling {@link
+ * RaftNode#applyConfChange} for membership changes; (4) call {@link RaftNode#advance}.
  *
- * <p>In asynchronous mode the messages to the two storage threads say all this themselves, and the
- * other parts only inform.
+ * <p>Only two kinds of message may be sent before step 1 finishes: a leader's {@code APP}, and a
+ * candidate's {@code VOTE} if there are no entries and no snapshot to persist.
+ *
+ * <p>In asynchronous mode, the messages to the two storage threads carry this work, and the other
+ * fields are informational.
  *
  * @param softState null if unchanged
  * @param hardState {@link HardState#EMPTY} if unchanged
  * @param snapshot {@link Snapshot#EMPTY} if there is none
- * @param committedEntries may be part of {@code entries} too; never together with a snapshot
- * @param mustSync entries, vote or term changed; a commit index alone needs no sync
- * @param events what is worth logging since the last Ready, oldest first
+ * @param committedEntries may overlap {@code entries}; empty if there is a snapshot
+ * @param mustSync whether the entries, vote or term changed; a new commit index alone needs no sync
+ * @param events the events to log since the last Ready, oldest first
  */
 public record Ready(
         SoftState softState,

@@ -1,9 +1,9 @@
 package org.pdtoolkit.raft;
 
-/** What a node currently does in its group. */
+/** A node's current role in its group. */
 public enum Role {
     FOLLOWER,
-    /** Asks whether an election could be won, without raising the term (thesis 9.6). */
+    /** A node in the pre-vote phase, which has not raised its term yet (thesis 9.6). */
     PRE_CANDIDATE,
     CANDIDATE,
     LEADER

@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The state machine up to an index, in whatever form the application chose.
+ * A snapshot of the state machine, in a format that the application defines.
  *
- * @param index last entry contained; 0 = no snapshot
- * @param term of that entry
- * @param data not copied, never modified; an application with large snapshots puts a reference here
+ * @param index the last entry that the snapshot covers; 0 for no snapshot
+ * @param term the term of that entry
+ * @param data not copied and never modified; for a large snapshot, a reference to the content
  */
 public record Snapshot(long index, long term, ConfState confState, byte[] data) {
     public static final Snapshot EMPTY = new Snapshot(0, 0, ConfState.EMPTY, new byte[0]);

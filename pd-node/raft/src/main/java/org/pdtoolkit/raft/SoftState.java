@@ -1,8 +1,8 @@
 package org.pdtoolkit.raft;
 
 /**
- * Volatile facts worth knowing outside of the core.
+ * The volatile state that the core reports to the application.
  *
- * @param leader 0 = unknown
+ * @param leader the leader's id, or 0 if it is unknown
  */
 public record SoftState(long leader, Role role) {}

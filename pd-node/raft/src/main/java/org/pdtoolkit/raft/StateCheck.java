@@ -6,7 +6,7 @@ import org.pdtoolkit.raft.tracker.Progress;
 import org.pdtoolkit.raft.tracker.ProgressState;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** Checks of the whole state, after every call when {@code verify} is on. */
+/** Checks the node's invariants after every call if {@code verify} is enabled. */
 final class StateCheck {
     private StateCheck() {}
 
@@ -25,10 +25,11 @@ final class StateCheck {
         RaftLog log = raft.log();
         Invariant.check(
                 log.applied() <= log.applying(),
-                "applied %d is behind applying %d",
+                "applied %d is beyond applying %d",
                 log.applied(),
                 log.applying());
-        // A snapshot moves committed at once, applying only when it is durable.
+        // A snapshot advances committed immediately, but applying only once the snapshot is
+        // durable.
         Invariant.check(
                 log.applying() <= log.committed() && log.committed() <= log.lastIndex(),
                 "applying %d, committed %d, last index %d are out of order",
@@ -50,15 +51,20 @@ final class StateCheck {
                 raft.term());
         Invariant.check(
                 raft.membership().pendingIndex() <= log.lastIndex(),
-                "pending change %d is behind last index %d",
+                "pending change %d is beyond last index %d",
                 raft.membership().pendingIndex(),
                 log.lastIndex());
     }
 
     private static void checkRole(Raft raft) {
         boolean leads = raft.role() == Role.LEADER;
-        Invariant.check(leads == (raft.leader() == raft.id()), "leader is %x", raft.leader());
-        Invariant.check(leads || raft.transferee() == Raft.NONE, "transfer at no leader");
+        Invariant.check(
+                leads == (raft.leader() == raft.id()),
+                "role is inconsistent with leader id %x",
+                raft.leader());
+        Invariant.check(
+                leads || raft.transferee() == Raft.NONE,
+                "leader transfer in progress on a non-leader");
         if (raft.role() == Role.CANDIDATE) {
             Invariant.check(raft.vote() == raft.id(), "candidate voted for %x", raft.vote());
         }
@@ -68,7 +74,7 @@ final class StateCheck {
         if (leads) {
             Invariant.check(
                     raft.log().lastTerm() == raft.term(),
-                    "leader of term %d has no entry of it, last is of %d",
+                    "leader of term %d has no entry in that term, last term is %d",
                     raft.term(),
                     raft.log().lastTerm());
         }
@@ -86,13 +92,13 @@ final class StateCheck {
                 progress.next());
         Invariant.check(
                 progress.match() <= raft.log().lastIndex(),
-                "match %d of %x is behind last index %d",
+                "match %d of %x is beyond last index %d",
                 progress.match(),
                 id,
                 raft.log().lastIndex());
         Invariant.check(
                 (progress.state() == ProgressState.SNAPSHOT) == (progress.pendingSnapshot() > 0),
-                "pending snapshot %d of %x does not fit the state",
+                "pending snapshot %d of %x does not match the progress state",
                 progress.pendingSnapshot(),
                 id);
         Invariant.check(
@@ -104,7 +110,7 @@ final class StateCheck {
             long index = progress.inflights().indexAt(i);
             Invariant.check(
                     index > previous && index < progress.next(),
-                    "window of %x holds %d behind %d",
+                    "inflight window of %x has invalid index %d after %d",
                     id,
                     index,
                     previous);

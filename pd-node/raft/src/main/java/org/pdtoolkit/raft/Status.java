@@ -4,10 +4,10 @@ import java.util.List;
 import org.pdtoolkit.raft.tracker.ProgressState;
 
 /**
- * A copy of everything an operator may want to know.
+ * A copy of a node's state, for monitoring.
  *
- * @param transferee 0 unless leadership is being handed over
- * @param progress one a tracked node, ascending ids; empty unless this node leads
+ * @param transferee the target of the leader transfer in progress, or 0
+ * @param progress one element per node in ascending id order; empty unless this node is the leader
  */
 public record Status(
         long id,
@@ -23,14 +23,15 @@ public record Status(
     }
 
     /**
-     * What the leader knows about one node, itself included.
+     * The leader's replication progress for one node, which may be the leader itself.
      *
-     * @param match last index known to be equal there
-     * @param next first index to be sent next
-     * @param paused nothing is sent to it for the moment
-     * @param recentActive heard of in the current or last election timeout period
-     * @param pendingSnapshot index of the snapshot on its way, 0 if none
-     * @param inflightCount appends sent and not acknowledged
+     * @param match the highest index known to be replicated on the node
+     * @param next the index of the next entry to send
+     * @param paused whether appends to the node are paused
+     * @param recentActive whether the node responded in the current or previous election timeout
+     *     period
+     * @param pendingSnapshot the index of the snapshot being sent, or 0
+     * @param inflightCount the number of unacknowledged appends
      */
     public record PeerProgress(
             long id,

@@ -3,11 +3,11 @@ package org.pdtoolkit.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a node says to the threads that write and apply, and what they answer. */
+/** Builds the messages to the append and apply threads, and their responses. */
 final class StorageMessages {
     private StorageMessages() {}
 
-    /** Adds the work of a Ready to {@code messages}, asynchronous mode. */
+    /** Adds the storage work of a Ready to {@code messages}, in asynchronous mode. */
     static void add(
             Raft raft,
             List<Message> messages,
@@ -30,8 +30,8 @@ final class StorageMessages {
             Raft raft, HardState hardState, List<Entry> entries, Snapshot snapshot) {
         List<Message> responses = new ArrayList<>(raft.messagesAfterAppend());
         if (needsAppendAnswer(raft, snapshot)) {
-            // Last: when it is taken, the leader's own acknowledgement has already been counted
-            // with the terms still at hand.
+            // Add this response last, so that the leader's own acknowledgement is processed while
+            // the entries' terms are still in the unstable log.
             responses.add(appendAnswer(raft, snapshot));
         }
         return Message.builder(MessageType.STORAGE_APPEND)
@@ -51,9 +51,9 @@ final class StorageMessages {
     }
 
     /**
-     * Everything up to the end of the log is durable. Of the current term: an answer that comes
-     * after the term has changed may speak of entries that were replaced meanwhile, and is ignored;
-     * the change of term has caused another write with another answer.
+     * Returns the response that marks the whole log as durable. It carries the current term, and is
+     * ignored after a term change because the entries may have been replaced. The term change
+     * causes another write with its own response.
      */
     static Message appendAnswer(Raft raft, Snapshot snapshot) {
         Message.Builder answer =
@@ -77,7 +77,7 @@ final class StorageMessages {
                 .build();
     }
 
-    /** {@code committed} was applied. */
+    /** Returns the response that marks {@code committed} as applied. */
     static Message applyAnswer(Raft raft, List<Entry> committed) {
         return Message.builder(MessageType.STORAGE_APPLY_RESP)
                 .to(raft.id())

@@ -2,21 +2,21 @@ package org.pdtoolkit.raft;
 
 import java.util.Locale;
 
-/** Text forms shared by logs and errors. */
+/** String formatting for logs and errors. */
 final class Texts {
     private Texts() {}
 
-    /** As {@link String#format}, the same in every locale. */
+    /** Like {@link String#format}, but independent of the locale. */
     static String format(String format, Object... arguments) {
         return String.format(Locale.ROOT, format, arguments);
     }
 
-    /** An id as etcd prints it in logs. */
+    /** Formats an id in hexadecimal, as etcd does in logs. */
     static String hex(long id) {
         return Long.toHexString(id);
     }
 
-    /** Bytes as a double-quoted string; what is not printable ASCII is escaped. */
+    /** Formats bytes as a double-quoted string, escaping all but printable ASCII. */
     static String quoted(byte[] data) {
         StringBuilder text = new StringBuilder(data.length + 2).append('"');
         for (byte each : data) {

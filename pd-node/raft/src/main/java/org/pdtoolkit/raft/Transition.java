@@ -1,15 +1,18 @@
 package org.pdtoolkit.raft;
 
-/** How a change gets to its new configuration. The ordinal is the number in the encoding. */
+/** Whether and how a change uses joint consensus. The ordinal is the encoded value. */
 public enum Transition {
-    /** Directly if at most one operation, else through a joint configuration left by itself. */
+    /**
+     * Uses a simple change for at most one operation, otherwise behaves like {@link
+     * #JOINT_IMPLICIT}.
+     */
     AUTO,
-    /** Through a joint configuration that the leader leaves by itself. */
+    /** Enters a joint configuration, which the leader leaves automatically. */
     JOINT_IMPLICIT,
-    /** Through a joint configuration that only a further, empty change leaves. */
+    /** Enters a joint configuration, which the application leaves by proposing an empty change. */
     JOINT_EXPLICIT;
 
-    /** The name etcd uses in its logs. */
+    /** Returns the name that etcd uses in its logs. */
     String text() {
         return switch (this) {
             case AUTO -> "ConfChangeTransitionAuto";

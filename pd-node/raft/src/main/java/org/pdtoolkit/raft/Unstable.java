@@ -6,16 +6,16 @@ import java.util.function.Consumer;
 import org.pdtoolkit.raft.invariant.Invariant;
 
 /**
- * The part of the log that storage does not hold durably yet; where both have something, this part
- * is right.
+ * The entries and snapshot that are not durable yet. They take precedence over the storage where
+ * both have the same index.
  *
  * <p>Invariant: {@code offset <= offsetInProgress <= offset + count}. Entries below {@code
- * offsetInProgress} were handed out for writing.
+ * offsetInProgress} are being written.
  */
 final class Unstable {
     private final Consumer<RaftEvent> events;
 
-    /** Arrived and not yet durable; {@link Snapshot#EMPTY} if there is none. */
+    /** The received snapshot that is not durable yet, or {@link Snapshot#EMPTY}. */
     private Snapshot snapshot = Snapshot.EMPTY;
 
     private boolean snapshotInProgress;
@@ -56,7 +56,9 @@ final class Unstable {
         return !snapshot.isEmpty();
     }
 
-    /** A snapshot that was not handed out yet, or {@link Snapshot#EMPTY}. */
+    /**
+     * Returns the snapshot unless it is already being written, otherwise {@link Snapshot#EMPTY}.
+     */
     Snapshot nextSnapshot() {
         return snapshotInProgress ? Snapshot.EMPTY : snapshot;
     }
@@ -65,12 +67,15 @@ final class Unstable {
         return offsetInProgress < offset + count;
     }
 
-    /** Entries that were not handed out yet. */
+    /** Returns the entries that are not being written yet. */
     List<Entry> nextEntries() {
         return hasNextEntries() ? slice(offsetInProgress, offset + count) : List.of();
     }
 
-    /** Term at {@code index}, or {@link RaftLog#UNKNOWN_TERM} if this part cannot tell. */
+    /**
+     * Returns the term at {@code index}, or {@link RaftLog#UNKNOWN_TERM} if it is not in this part
+     * of the log.
+     */
     long term(long index) {
         if (index < offset) {
             return hasSnapshot() && snapshot.index() == index
@@ -83,7 +88,7 @@ final class Unstable {
     List<Entry> slice(long from, long until) {
         Invariant.check(
                 from >= offset && from <= until && until <= offset + count,
-                "unstable slice [%d, %d) outside of the part that begins at %d",
+                "unstable slice [%d, %d) is out of bounds, offset is %d",
                 from,
                 until,
                 offset);
@@ -91,13 +96,13 @@ final class Unstable {
         return List.of(Arrays.copyOfRange(buffer, begin, begin + (int) (until - from)));
     }
 
-    /** Everything unstable is handed out for writing. */
+    /** Marks all unstable entries and the snapshot as being written. */
     void acceptInProgress() {
         offsetInProgress = offset + count;
         snapshotInProgress = hasSnapshot();
     }
 
-    /** Entries up to (term, index) are durable; ignored if they were replaced meanwhile. */
+    /** Marks the entries up to (term, index) as durable, unless they have been replaced. */
     void stableTo(long term, long index) {
         long known = term(index);
         if (known == RaftLog.UNKNOWN_TERM) {
@@ -126,7 +131,7 @@ final class Unstable {
         events.accept(new RaftEvent.StableIgnored(entry));
     }
 
-    /** The snapshot at {@code index} is durable; ignored if another one has replaced it. */
+    /** Marks the snapshot at {@code index} as durable, unless it has been replaced. */
     void stableSnapshotTo(long index) {
         if (hasSnapshot() && snapshot.index() == index) {
             snapshot = Snapshot.EMPTY;
@@ -142,7 +147,7 @@ final class Unstable {
         offsetInProgress = offset;
     }
 
-    /** Adds {@code entries}, replacing what they overlap. */
+    /** Appends {@code entries}, replacing those that they overlap. */
     void append(List<Entry> entries) {
         long from = entries.get(0).index();
         if (from < offset + count) {
@@ -158,7 +163,11 @@ final class Unstable {
         }
         offset = Math.min(offset, from);
         offsetInProgress = Math.min(offsetInProgress, from);
-        Invariant.check(from == offset + count, "gap: entry %d behind %d", from, offset + count);
+        Invariant.check(
+                from == offset + count,
+                "gap in the log: appending entry %d, expected %d",
+                from,
+                offset + count);
         reserve(entries.size());
         for (int i = 0; i < entries.size(); i++) {
             buffer[head + count++] = entries.get(i);
@@ -169,7 +178,8 @@ final class Unstable {
         if (head + count + more <= buffer.length) {
             return;
         }
-        // Moving to the front is enough while at most half is used; it then costs less than it won.
+        // Reuse the buffer if at most half of it is needed, which keeps the amortized cost
+        // constant.
         boolean roomy = 2L * (count + more) <= buffer.length;
         Entry[] target =
                 roomy ? buffer : new Entry[Math.max(2 * buffer.length, 2 * (count + more))];

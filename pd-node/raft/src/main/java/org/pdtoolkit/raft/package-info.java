@@ -1,18 +1,19 @@
 /**
- * The Raft core: a deterministic state machine that is given ticks, messages and requests, and
- * answers with what to persist, send and apply.
+ * The Raft core: a deterministic state machine that takes ticks, messages and requests, and returns
+ * the state to persist, the messages to send and the entries to apply.
  *
- * <p>No I/O, clock, thread, logger, random source or hash order in here; the packages below ({@code
- * quorum}, {@code tracker}, {@code confchange}, {@code invariant}) do not know this one. Start with
- * {@link org.pdtoolkit.raft.RaftNode}, then {@link org.pdtoolkit.raft.Ready}; inside, {@code Raft}
- * holds the state and the rules about terms, {@code Elections}, {@code LeaderRole}, {@code
- * FollowerRole} and {@code Membership} the rest, {@code RaftLog} the log.
+ * <p>The core uses no I/O, clock, thread, logger, global randomness or hash order. The subpackages
+ * ({@code quorum}, {@code tracker}, {@code confchange}, {@code invariant}) do not depend on this
+ * package. Start with {@link org.pdtoolkit.raft.RaftNode}, then {@link org.pdtoolkit.raft.Ready}.
+ * Internally, {@code Raft} holds the state and the term rules, and {@code RaftLog} holds the log.
+ * {@code Elections}, {@code LeaderRole}, {@code FollowerRole} and {@code Membership} handle the
+ * messages.
  *
- * <p>The election in one sitting: {@code Raft.tick} counts until the timeout, {@code Elections}
- * from top to bottom asks, answers and counts, {@code Raft.step} says what a higher or lower term
- * means for all of it, {@code Raft.becomeLeader} is its end. {@code ElectionTest} has a table for
- * each rule, {@code StuckNodeTest} the three stories behind the answers that look needless.
+ * <p>To follow an election, read {@code Raft.tick} for the timeout, {@code Elections} for
+ * requesting, granting and counting votes, {@code Raft.step} for higher and lower terms, and {@code
+ * Raft.becomeLeader}. {@code ElectionTest} has a table for each rule. {@code StuckNodeTest} shows
+ * the three scenarios that require responses to stale messages.
  *
- * <p>Source: Ongaro's thesis, and the observable behaviour of etcd's raft.
+ * <p>Based on Ongaro's thesis and the observable behaviour of etcd's raft.
  */
 package org.pdtoolkit.raft;

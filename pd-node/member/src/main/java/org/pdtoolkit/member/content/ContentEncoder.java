@@ -13,10 +13,7 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
-/**
- * Writes the stream of {@link ContentFormat}, and so computes the digest of the content. Holds one
- * block in memory.
- */
+/** Writes a {@link ContentFormat} stream and computes its digest. Buffers one block in memory. */
 public final class ContentEncoder implements ContentSink {
     private final DataOutputStream out;
     private final MessageDigest digest = ContentFormat.sha256();
@@ -32,12 +29,12 @@ public final class ContentEncoder implements ContentSink {
         this.out = new DataOutputStream(out);
     }
 
-    /** For the digest alone. */
+    /** Creates an encoder that only computes the digest. */
     public ContentEncoder() {
         this(OutputStream.nullOutputStream());
     }
 
-    /** Digest of the content, in hex; known after {@link #end}. */
+    /** Returns the content digest in hex. Available after {@link #end}. */
     public String sha256() {
         return sha256;
     }

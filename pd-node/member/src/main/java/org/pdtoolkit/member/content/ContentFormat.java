@@ -4,8 +4,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The stream that an export writes: the content of a storage without a trace of its backend. Equal
- * content gives equal bytes. Big endian.
+ * The export format: the content of a storage, independent of the backend. Equal content gives
+ * equal bytes. Big endian.
  *
  * <pre>
  *  0            8             12
@@ -20,28 +20,28 @@ import java.security.NoSuchAlgorithmException;
  *  +----------+------------+-----------+------------+
  * </pre>
  *
- * <p>The version is 2 if there are regions, else 1, so that a program which knows none reads what
- * it can. The blocks come in the order of this list. {@code bytes} is a length (4) and that many
- * bytes.
+ * <p>The version is 2 if there are regions and 1 otherwise, so that older programs can still read
+ * an export without regions. Blocks appear in the order below. {@code bytes} is a length (4)
+ * followed by that many bytes.
  *
  * <ul>
  *   <li>1 log, once: whether there is metadata (1), metadata (bytes, empty if not), term (8), vote
  *       (8), commit (8), base index (8), base term (8).
  *   <li>2 entries, any number: index (8), term (8), kind (1), data (bytes), repeated to the end of
- *       the block; consecutive across blocks, the first follows the base.
- *   <li>3 state, once: applied index (8), term (8), configuration of members (bytes).
+ *       the block; consecutive across blocks, starting after the base index.
+ *   <li>3 state, once: applied index (8), term (8), membership configuration (bytes).
  *   <li>4 pairs, any number: space (1), key (bytes), value (bytes), repeated; ascending across
  *       blocks.
  *   <li>5 snapshot, at most once: index (8), term (8).
- *   <li>6 snapshot content, any number: the next bytes of it.
+ *   <li>6 snapshot content, any number: the next bytes of the snapshot.
  *   <li>8 regions, in version 2 only, at least one: id (8), value (bytes), repeated; ids ascending
  *       across blocks, unsigned.
- *   <li>7 end, once, nothing follows it: SHA-256 (32) of everything before this block, which is the
- *       digest of the content.
+ *   <li>7 end, once, last: SHA-256 (32) of everything before this block. This is the content
+ *       digest.
  * </ul>
  *
- * A block ends when its payload reaches 64 KiB, or with the last record of its type; a record is
- * never divided.
+ * A block ends when its payload reaches 64 KiB, or with the last record of its type. A record never
+ * spans blocks.
  */
 public final class ContentFormat {
     public static final byte[] MAGIC = {'P', 'D', 'E', 'X', 'P', 'O', 'R', 'T'};
@@ -64,7 +64,7 @@ public final class ContentFormat {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
     }
 }

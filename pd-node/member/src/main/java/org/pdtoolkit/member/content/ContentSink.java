@@ -11,15 +11,15 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Takes everything that a storage holds, in this order: {@link #log} once, each {@link #entry},
- * {@link #state} once, each {@link #pair} by space and key, {@link #snapshot} if there is one with
- * its {@link #snapshotBytes}, each {@link #region} by id, {@link #end}. Thread: one.
+ * Receives the content of a storage in this order: {@link #log} once, each {@link #entry}, {@link
+ * #state} once, each {@link #pair} by space and key, an optional {@link #snapshot} with its {@link
+ * #snapshotBytes}, each {@link #region} by id, and {@link #end}. Not thread-safe.
  */
 public interface ContentSink {
     /**
-     * What a log holds besides its entries.
+     * The state of a log apart from its entries.
      *
-     * @param metadata identity, empty in a new log
+     * @param metadata the member identity, empty in a new log
      * @param regions whether the content has regions
      */
     record LogHead(
@@ -28,7 +28,7 @@ public interface ContentSink {
             long baseIndex,
             long baseTerm,
             boolean regions) {
-        /** Of a content without regions. */
+        /** Creates the head of content without regions. */
         public LogHead(Optional<Bytes> metadata, HardState hard, long baseIndex, long baseTerm) {
             this(metadata, hard, baseIndex, baseTerm, false);
         }
@@ -36,27 +36,27 @@ public interface ContentSink {
 
     void log(LogHead head) throws IOException;
 
-    /** The next entry; the first one follows the base. */
+    /** Receives the next entry. The first entry follows the base index. */
     void entry(LogRecord entry) throws IOException;
 
     void state(AppliedState applied) throws IOException;
 
     void pair(Space space, Pair pair) throws IOException;
 
-    /** The latest snapshot; older ones are not part of the content. */
+    /**
+     * Receives the position of the latest snapshot. Older snapshots are not part of the content.
+     */
     void snapshot(long index, long term) throws IOException;
 
-    /**
-     * The next bytes of the snapshot: the first {@code length} of {@code piece}, which is reused.
-     */
+    /** Receives the next {@code length} bytes of the snapshot. The caller reuses {@code piece}. */
     void snapshotBytes(byte[] piece, int length) throws IOException;
 
-    /** The next region, ids ascending as unsigned numbers. */
+    /** Receives the next region, in ascending order of unsigned ids. */
     void region(long id, Bytes value) throws IOException;
 
     void end() throws IOException;
 
-    /** Hands everything to several, in their order. */
+    /** Returns a sink that forwards every call to each of the given sinks in order. */
     static ContentSink all(ContentSink... sinks) {
         List<ContentSink> targets = List.of(sinks);
         return new ContentSink() {

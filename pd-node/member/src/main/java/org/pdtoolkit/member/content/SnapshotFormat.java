@@ -10,7 +10,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * A snapshot of the replicated state, as a client saves it.
+ * The format of a snapshot file that a client saves.
  *
  * <pre>
  *  0                          n                      512·k          512·k + 32
@@ -19,9 +19,9 @@ import org.pdtoolkit.storage.Space;
  *  +--------------------------+----------------------+--------------+
  * </pre>
  *
- * <p>The content has an empty log head, the applied state and configuration of members of its
- * moment, the pairs of {@code HISTORY} and {@code META}, and no snapshot. The padding and the
- * digest behind it are what etcd's clients insist on: the size of the file modulo 512 is 32.
+ * <p>The content has an empty log head, the applied state with its membership configuration, the
+ * pairs of {@code HISTORY} and {@code META}, and no snapshot block. etcd clients require the
+ * padding and the trailing digest: the file size modulo 512 must be 32.
  */
 public final class SnapshotFormat {
     public static final int UNIT_BYTES = 512;
@@ -49,7 +49,7 @@ public final class SnapshotFormat {
         out.flush();
     }
 
-    /** Size of what {@link #write} writes; reads everything for it. */
+    /** Returns the number of bytes that {@link #write} writes. Scans the whole view. */
     public static long size(OrderedStore.View view) throws IOException {
         Counted out = new Counted(OutputStream.nullOutputStream());
         write(view, out);

@@ -4,7 +4,9 @@ import java.util.zip.CRC32C;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
-/** CRC-32C over replicated pairs in their order, each space led by its number. Thread: one. */
+/**
+ * CRC-32C over the replicated pairs in order, with each space prefixed by its id. Not thread-safe.
+ */
 public final class StateChecksum {
     private final CRC32C crc = new CRC32C();
     private Space current;

@@ -1,7 +1,6 @@
 /**
- * The content of a storage as a stream that does not depend on the backend: its format and its
- * writer, shared by the running node, which streams snapshots, and the offline tools, which export
- * and read it.
+ * The backend-independent stream format for the content of a storage, and its encoder. The running
+ * node uses it to stream snapshots, and the offline tools use it to export and import.
  *
  * <p>Start with {@link org.pdtoolkit.member.content.ContentFormat}.
  */

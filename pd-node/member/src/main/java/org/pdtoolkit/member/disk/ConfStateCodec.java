@@ -8,7 +8,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.raft.ConfState;
 
 /**
- * Bytes of a Raft membership configuration, as kept beside the applied state and sent with
+ * Encodes a Raft membership configuration, which is stored with the applied state and sent with
  * snapshots.
  *
  * <pre>
@@ -42,9 +42,9 @@ public final class ConfStateCodec {
     }
 
     /**
-     * Reads what {@link #encode} wrote; empty bytes stand for the empty configuration.
+     * Decodes the output of {@link #encode}. Empty input is the empty configuration.
      *
-     * @throws IllegalArgumentException for anything else
+     * @throws IllegalArgumentException if the input is malformed
      */
     public static ConfState decode(Bytes bytes) {
         if (bytes.isEmpty()) {
@@ -57,18 +57,19 @@ public final class ConfStateCodec {
                     new ConfState(ids(buffer), ids(buffer), ids(buffer), ids(buffer), autoLeave);
             if (buffer.hasRemaining()) {
                 throw new IllegalArgumentException(
-                        buffer.remaining() + " bytes after a configuration");
+                        buffer.remaining() + " trailing bytes after the membership configuration");
             }
             return state;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("configuration of members is cut short", e);
+            throw new IllegalArgumentException("membership configuration is truncated", e);
         }
     }
 
     private static List<Long> ids(ByteBuffer buffer) {
         int count = buffer.getInt();
         if (count < 0 || count > MEMBERS_MAX) {
-            throw new IllegalArgumentException("configuration with " + count + " members");
+            throw new IllegalArgumentException(
+                    "invalid membership configuration with " + count + " members");
         }
         List<Long> ids = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -15,7 +15,7 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 
 /**
- * The durable log as Raft's storage.
+ * Adapts the durable log to {@link RaftStorage}.
  *
  * <p>Thread: consensus, except {@link #applied(AppliedState)}, which the apply thread calls.
  */
@@ -27,13 +27,13 @@ public final class RaftLog implements RaftStorage {
     private HardState written;
 
     /**
-     * @param applied state that the ordered store holds; the core restarts behind it
+     * @param applied the ordered store's applied state; Raft resumes after its index
      */
     public RaftLog(LogStore store, AppliedState applied) {
         this.store = store;
         this.applied = applied;
         org.pdtoolkit.storage.HardState stored = store.hardState();
-        // A commit-only change is not forced to disk, so the applied state may know a later one.
+        // A change of only the commit index is not synced, so the applied index may be higher.
         long commit = Math.max(stored.commit(), Math.min(applied.index(), store.lastIndex()));
         this.written = new HardState(stored.term(), stored.vote(), commit);
     }
@@ -56,7 +56,8 @@ public final class RaftLog implements RaftStorage {
         long size = 0;
         for (LogRecord r : records) {
             Entry entry = new Entry(r.term(), r.index(), TYPES[r.kind()], r.data().toArray());
-            // The store counts data and stops behind the bound, Raft counts more and before it.
+            // The store counts only data bytes and may exceed the limit. Raft counts the encoded
+            // size and must stay within it.
             size += entry.encodedSize();
             if (size > bytesMax && !entries.isEmpty()) {
                 break;
@@ -88,8 +89,8 @@ public final class RaftLog implements RaftStorage {
     }
 
     /**
-     * Where a snapshot would stand if it were taken now. The content is read from the ordered store
-     * when it is sent, so it may be newer than this, never older.
+     * Returns the metadata of a snapshot taken now. The content is read from the ordered store when
+     * the snapshot is sent, so it may be newer than this metadata but never older.
      */
     @Override
     public Snapshot snapshot() {
@@ -103,11 +104,11 @@ public final class RaftLog implements RaftStorage {
     }
 
     /**
-     * Makes a Ready durable.
+     * Persists the hard state and entries of a Ready.
      *
-     * @param state the new hard state, or empty when unchanged
-     * @param force write the hard state even if nothing in it needs to be durable
-     * @return whether the disk was forced
+     * @param state the new hard state, or empty if unchanged
+     * @param force whether to write the hard state even if there are no entries
+     * @return whether the log was synced
      */
     public boolean append(HardState state, List<Entry> entries, boolean force) {
         if (!state.isEmpty()) {
@@ -125,7 +126,7 @@ public final class RaftLog implements RaftStorage {
         return true;
     }
 
-    /** Empties the log behind an installed snapshot. */
+    /** Discards the log after a snapshot was installed. */
     public void reset(long index, long term, HardState state) {
         if (!state.isEmpty()) {
             written = state;
@@ -140,7 +141,7 @@ public final class RaftLog implements RaftStorage {
         }
     }
 
-    /** Tells how far the ordered store is. Thread: apply. */
+    /** Records the ordered store's applied state. Thread: apply. */
     public void applied(AppliedState state) {
         this.applied = state;
     }

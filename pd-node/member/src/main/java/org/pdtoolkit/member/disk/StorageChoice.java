@@ -10,22 +10,22 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 
 /**
- * Which storage backend to use, and how.
+ * A storage backend and its options.
  *
  * @param backend name of the provider
- * @param options what {@link StorageProvider#options} declares; what is missing has its default
+ * @param options values for {@link StorageProvider#options}; missing options use their defaults
  */
 public record StorageChoice(String backend, Map<String, String> options) {
     public StorageChoice {
         options = Map.copyOf(options);
     }
 
-    /** The backend with its defaults. */
+    /** Returns the backend with its default options. */
     public static StorageChoice of(String backend) {
         return new StorageChoice(backend, Map.of());
     }
 
-    /** Every backend on the class path, by name. */
+    /** Returns every backend on the class path, by name. */
     public static Map<String, StorageProvider> available() {
         Map<String, StorageProvider> found = new TreeMap<>();
         ServiceLoader.load(StorageProvider.class).forEach(p -> found.put(p.name(), p));
@@ -35,17 +35,17 @@ public record StorageChoice(String backend, Map<String, String> options) {
     /**
      * Opens the data directory.
      *
-     * <p>Errors: {@link StorageException.Incompatible} when there is no such backend or this node
-     * cannot use it, else as {@link StorageProvider#open}.
+     * <p>Throws {@link StorageException.Incompatible} if the backend is missing or unsuitable. For
+     * other errors see {@link StorageProvider#open}.
      */
     public Storage open(Path directory) {
         return provider().open(directory, options);
     }
 
     /**
-     * The backend, without a directory.
+     * Returns the backend's provider without opening a directory.
      *
-     * @throws StorageException.Incompatible as {@link #open}
+     * @throws StorageException.Incompatible if the backend is missing or unsuitable
      */
     public StorageProvider provider() {
         Map<String, StorageProvider> found = available();
@@ -54,9 +54,9 @@ public record StorageChoice(String backend, Map<String, String> options) {
             throw new StorageException.Incompatible(
                     "storage \""
                             + backend
-                            + "\" is not on the class path; there is "
+                            + "\" is not on the class path; available backends: "
                             + found.keySet()
-                            + ". Put the jar of another backend into PD_NODE_CLASS_PATH");
+                            + ". To use another backend, add its jar to PD_NODE_CLASS_PATH");
         }
         if (provider.apiVersion() != StorageProvider.API_VERSION) {
             throw new StorageException.Incompatible(
@@ -64,16 +64,16 @@ public record StorageChoice(String backend, Map<String, String> options) {
                             + backend
                             + "\" was built for storage API "
                             + provider.apiVersion()
-                            + ", this node has "
+                            + ", but this node requires "
                             + StorageProvider.API_VERSION
-                            + ": use a build of it for this version");
+                            + ": use a build of the backend for this version");
         }
         if (!provider.capabilities().contains(Capability.DURABLE)) {
             throw new StorageException.Incompatible(
                     "storage \""
                             + backend
-                            + "\" forgets acknowledged writes when the power fails, and a member"
-                            + " must not: choose one of "
+                            + "\" is not durable and would lose acknowledged writes on power"
+                            + " failure: choose one of "
                             + found.keySet());
         }
         return provider;

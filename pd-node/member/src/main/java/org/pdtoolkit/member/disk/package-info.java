@@ -1,5 +1,5 @@
 /**
- * Joins the storage SPI to Raft: translates records, never decides anything.
+ * Adapts the storage SPI to Raft. Only translates records and contains no Raft logic.
  *
  * <p>Start with {@link org.pdtoolkit.member.disk.RaftLog}.
  */

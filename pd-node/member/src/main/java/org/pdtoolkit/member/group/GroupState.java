@@ -4,16 +4,16 @@ import java.util.Set;
 import org.pdtoolkit.raft.Role;
 
 /**
- * What the node's threads tell each other about the Raft group, by volatile fields.
+ * The state of the Raft group that the node's threads share through volatile fields.
  *
- * <p>Each field has one writer; readers see each on its own, so only what is safe in any mixture
- * may be decided from several.
+ * <p>Each field has one writer. Reads of several fields are not atomic, so a decision based on
+ * several fields must be safe for any mix of old and new values.
  */
 public final class GroupState {
-    /** Roles as of the last Ready. Writer: consensus. */
+    /** The leader, role and term as of the last Ready. Writer: consensus. */
     public record SoftState(long leader, Role role, long term) {}
 
-    /** Only touched by consensus. */
+    /** Only the consensus thread accesses this field. */
     private long lastLeader;
 
     private volatile SoftState softState = new SoftState(0, Role.FOLLOWER, 0);
@@ -25,7 +25,7 @@ public final class GroupState {
     private volatile long appliedIndex;
     private volatile long appliedTerm;
 
-    /** When the present leader became known; {@link Long#MIN_VALUE} before the first. */
+    /** When the current leader became known, or {@link Long#MIN_VALUE} before the first leader. */
     private volatile long leaderSinceNanos = Long.MIN_VALUE;
 
     public SoftState softState() {
@@ -35,7 +35,7 @@ public final class GroupState {
     /** Writer: consensus. */
     public void softState(SoftState now, long nowNanos) {
         if (now.role() != Role.LEADER || now.term() != softState.term()) {
-            // A deadline belongs to the term in which it was earned.
+            // A quorum deadline is only valid in the term in which the quorum responded.
             quorumDeadlineNanos = Long.MIN_VALUE;
         }
         if (now.leader() != 0 && now.leader() != lastLeader) {
@@ -49,8 +49,8 @@ public final class GroupState {
     }
 
     /**
-     * Whether a request begun at that instant met the loss of the leader before the present one: it
-     * began within two election timeouts before this one became known.
+     * Returns whether a request was probably affected by the failure of the previous leader: it
+     * started less than two election timeouts before the current leader became known.
      */
     public boolean beganUnderLostLeader(long startNanos, long electionTimeoutNanos) {
         long since = leaderSinceNanos;
@@ -59,20 +59,21 @@ public final class GroupState {
                 && since - startNanos < 2 * electionTimeoutNanos;
     }
 
-    /** Times that another member was seen to lead. */
+    /** Returns the number of leader changes that this member has seen. */
     public long leaderChanges() {
         return leaderChanges;
     }
 
     /**
-     * Leader with the first entry of its own term applied. The term is compared, not a flag kept,
-     * so that an old leadership cannot be taken for the new one.
+     * Returns whether this member is the leader and has applied the first entry of its term.
+     * Compares terms instead of keeping a flag, so that an earlier term cannot be mistaken for this
+     * one.
      */
     public boolean leading() {
         return leadingTerm() != 0;
     }
 
-    /** The term in which this member leads as {@link #leading} has it; 0 if it does not. */
+    /** Returns the current term if this member is {@link #leading}, otherwise 0. */
     public long leadingTerm() {
         SoftState now = softState;
         return now.role() == Role.LEADER && appliedTerm == now.term() ? now.term() : 0;
@@ -85,7 +86,7 @@ public final class GroupState {
         return elected || now.role() == Role.CANDIDATE ? now.term() : 0;
     }
 
-    /** Last index known to be committed. */
+    /** Returns the last index known to be committed. */
     public long committedIndex() {
         return committedIndex;
     }
@@ -111,7 +112,10 @@ public final class GroupState {
         diskDeadlineNanos = deadline;
     }
 
-    /** Members that answered the leader lately; empty until it has looked. */
+    /**
+     * Returns the members that recently responded to the leader. Empty before the leader's first
+     * tick.
+     */
     public Set<Long> activePeers() {
         return activePeers;
     }

@@ -11,7 +11,7 @@ import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
 
 /**
- * What a membership change carries besides Raft's own part.
+ * The application context of a Raft configuration change.
  *
  * <pre>
  *  0       1             9                13
@@ -20,23 +20,23 @@ import org.pdtoolkit.raft.EntryType;
  *  +-------+-------------+----------------+----------
  * </pre>
  *
- * A bare member, which begins with 1, founded the cluster.
+ * The context of an initial member is a plain member record, whose first byte is 1.
  *
- * @param request finds the waiting caller on the member that proposed it; 0 for a founding member
- * @param learnersMax bound that the proposer knows; it travels along, since every member must
- *     decide the same and their settings may differ
- * @param member {@code null} when the id says it all: a removal or a promotion
+ * @param request id of the pending request on the proposing member; 0 for an initial member
+ * @param learnersMax the proposer's learner limit. It is part of the entry because all members must
+ *     reach the same decision even if their settings differ
+ * @param member {@code null} for a removal or a promotion, which need only the id
  */
 public record MemberChange(long request, int learnersMax, Member member) {
     private static final byte VERSION = 2;
     private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
-    /** Whether one of the entries is a membership change. */
+    /** Returns whether any of the entries is a membership change. */
     public static boolean anyIn(List<Entry> entries) {
         return !entries.isEmpty() && entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL);
     }
 
-    /** Whether one of the entries is the removal of that member. */
+    /** Returns whether any of the entries removes the given member. */
     public static boolean removes(long id, List<Entry> entries) {
         return anyIn(entries)
                 && entries.stream()
@@ -54,9 +54,9 @@ public record MemberChange(long request, int learnersMax, Member member) {
     }
 
     /**
-     * What {@code change} carries.
+     * Decodes the context of {@code change}.
      *
-     * @throws IllegalArgumentException for anything this version did not write
+     * @throws IllegalArgumentException if the context is malformed or has an unknown format
      */
     public static MemberChange of(ConfChange change) {
         MemberChange decoded = decode(change.context());
@@ -65,10 +65,11 @@ public record MemberChange(long request, int learnersMax, Member member) {
                     one.type() == ChangeType.UPDATE_NODE
                             || one.type() == ChangeType.ADD_LEARNER_NODE;
             if (needed && decoded.member == null) {
-                throw new IllegalArgumentException(one.type() + " without a member");
+                throw new IllegalArgumentException(one.type() + " without a member record");
             }
             if (decoded.member != null && decoded.member.id() != one.nodeId()) {
-                throw new IllegalArgumentException("change of another member than it carries");
+                throw new IllegalArgumentException(
+                        "the member id of the change does not match its member record");
             }
         }
         return decoded;
@@ -82,7 +83,8 @@ public record MemberChange(long request, int learnersMax, Member member) {
             return new MemberChange(0, 0, MemberCodec.decode(Bytes.wrap(context)));
         }
         if (context.length < HEADER_BYTES) {
-            throw new IllegalArgumentException("membership change of " + context.length + " bytes");
+            throw new IllegalArgumentException(
+                    "truncated membership change of " + context.length + " bytes");
         }
         ByteBuffer header = ByteBuffer.wrap(context, 1, HEADER_BYTES - 1);
         long request = header.getLong();

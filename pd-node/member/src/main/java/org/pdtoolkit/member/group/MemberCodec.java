@@ -10,14 +10,14 @@ import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 
-/** Bytes of a member record: version, id, learner, name, peer URLs, client URLs. */
+/** Encodes a member record: version, id, learner flag, name, peer URLs, client URLs. */
 public final class MemberCodec {
     private static final int VERSION = 1;
 
     private MemberCodec() {}
 
     /**
-     * @throws IllegalArgumentException for a member that {@link #decode} would refuse
+     * @throws IllegalArgumentException if {@link #decode} would reject the member
      */
     public static Bytes encode(Member member) {
         try {
@@ -31,37 +31,37 @@ public final class MemberCodec {
             writeList(out, member.clientUrls());
             return Bytes.wrap(bytes.toByteArray());
         } catch (IOException e) {
-            // Only a text above 64 KiB gets here; no member is ever called so.
-            throw new IllegalArgumentException("member cannot be recorded", e);
+            // Only a string longer than 64 KiB causes this.
+            throw new IllegalArgumentException("cannot encode the member record", e);
         }
     }
 
     /**
-     * @throws IllegalArgumentException for anything {@link #encode} did not write
+     * @throws IllegalArgumentException if the record is malformed or has an unknown version
      */
     public static Member decode(Bytes bytes) {
         try {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toArray()));
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IllegalArgumentException("member record of version " + version);
+                throw new IllegalArgumentException("unsupported member record version " + version);
             }
             long id = in.readLong();
             boolean learner = in.readBoolean();
             Member member = new Member(id, in.readUTF(), readList(in), readList(in), learner);
             if (in.read() >= 0) {
-                throw new IllegalArgumentException("member record goes on behind its end");
+                throw new IllegalArgumentException("member record has trailing bytes");
             }
             return member;
         } catch (IOException e) {
-            throw new IllegalArgumentException("member record is damaged", e);
+            throw new IllegalArgumentException("member record is corrupt", e);
         }
     }
 
     private static void writeList(DataOutputStream out, List<String> list) throws IOException {
         if (list.size() > Member.URLS_MAX) {
             throw new IllegalArgumentException(
-                    list.size() + " URLs of one member, at most " + Member.URLS_MAX);
+                    list.size() + " URLs for one member exceed the limit of " + Member.URLS_MAX);
         }
         out.writeByte(list.size());
         for (String text : list) {
@@ -72,7 +72,7 @@ public final class MemberCodec {
     private static List<String> readList(DataInputStream in) throws IOException {
         int count = in.readUnsignedByte();
         if (count > Member.URLS_MAX) {
-            throw new IOException(count + " URLs");
+            throw new IOException(count + " URLs exceed the limit for one member");
         }
         List<String> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -21,8 +21,9 @@ import org.pdtoolkit.storage.Space;
 /**
  * The replicated list of members.
  *
- * <p>Kept in {@link Space#META} under {@code member/} and eight bytes of id; {@code removed/} keeps
- * the ids of those who left. Thread: apply writes, anyone reads {@link #members()}.
+ * <p>Each member is stored in {@link Space#META} under {@code member/} plus its eight-byte id. The
+ * ids of removed members are stored under {@code removed/}. Thread: apply writes; any thread may
+ * read {@link #members()}.
  */
 public final class Membership {
     private static final Bytes PREFIX = Bytes.utf8("member/");
@@ -37,7 +38,7 @@ public final class Membership {
         this.onChange = onChange;
     }
 
-    /** Members in id order. Thread: any. */
+    /** Returns the members in id order. Thread: any. */
     public List<Member> members() {
         return members;
     }
@@ -51,7 +52,10 @@ public final class Membership {
         return null;
     }
 
-    /** How logs call that member: by its name, or by its id while it has told none. Thread: any. */
+    /**
+     * Returns a member's name for log messages, or its id if it has not published a name. Thread:
+     * any.
+     */
     public String nameOf(long id) {
         if (id == 0) {
             return "none";
@@ -60,17 +64,19 @@ public final class Membership {
         return known == null || known.name().isEmpty() ? Long.toHexString(id) : known.name();
     }
 
-    /** Whether that id belonged to a member once and never will again. Thread: any. */
+    /**
+     * Returns whether the id belongs to a removed member. Such ids are never reused. Thread: any.
+     */
     public boolean isRemoved(long id) {
         return removed.contains(id);
     }
 
-    /** Ids of all members that were removed. Thread: any. */
+    /** Returns the ids of all removed members. Thread: any. */
     public Set<Long> removed() {
         return Set.copyOf(removed);
     }
 
-    /** Reads the list again, after a start or an installed snapshot. */
+    /** Reloads the list from the store, at startup or after a snapshot was installed. */
     public void load(OrderedStore.View view) {
         byId.clear();
         Iterator<OrderedStore.Pair> pairs = view.scan(Space.META, PREFIX, PREFIX.prefixEnd());
@@ -87,13 +93,13 @@ public final class Membership {
         publish();
     }
 
-    /** Uses {@code initial} until the log says otherwise. */
+    /** Sets the initial members, which are used until the first log entries are applied. */
     public void seed(Collection<Member> initial) {
         initial.forEach(member -> byId.put(member.id(), member));
         publish();
     }
 
-    /** Adds the writes of a committed membership change that takes place to {@code batch}. */
+    /** Applies a committed, validated membership change and adds its writes to {@code batch}. */
     public void apply(ConfChange change, Batch batch) {
         Member carried = MemberChange.of(change).member();
         for (Change c : change.changes()) {
@@ -113,7 +119,7 @@ public final class Membership {
         publish();
     }
 
-    /** A founding member may be known already, and have published itself. */
+    /** Keeps the client URLs of an initial member that has already published them. */
     private static Member added(Member added, Member known) {
         List<String> clients = known == null ? List.of() : known.clientUrls();
         return new Member(added.id(), added.name(), added.peerUrls(), clients, added.learner());
@@ -130,7 +136,7 @@ public final class Membership {
         batch.put(Space.META, REMOVED_PREFIX.concat(Bytes.ofLong(id)), Bytes.EMPTY);
     }
 
-    /** A member tells its name and client URLs; peer URLs stay what the cluster agreed on. */
+    /** Records a member's published name and client URLs. Its peer URLs do not change. */
     public void publish(Member self, Batch batch) {
         Member known = byId.get(self.id());
         if (known != null) {
@@ -161,7 +167,7 @@ public final class Membership {
         onChange.accept(members);
     }
 
-    /** Whether that key of {@code META} is one of these records. */
+    /** Returns whether a {@code META} key belongs to a current or removed member. */
     public static boolean isRecord(Bytes key) {
         return key.startsWith(PREFIX) || key.startsWith(REMOVED_PREFIX);
     }

@@ -12,11 +12,11 @@ import org.pdtoolkit.raft.ChangeType;
 import org.pdtoolkit.raft.ConfChange;
 
 /**
- * Decides whether a committed membership change takes place. Every member decides the same, since
- * it looks at nothing but the changes before it (etcd: ValidateConfigurationChange).
+ * Validates committed membership changes, like etcd's ValidateConfigurationChange. All members
+ * reach the same decision because it depends only on the preceding changes.
  *
- * <p>It stands beside {@link Membership} because the core must know before the apply thread gets
- * there. Thread: consensus.
+ * <p>Keeps its own copy of the {@link Membership} list because the Raft core needs the decision
+ * before the apply thread reaches the entry. Thread: consensus.
  */
 public final class MembershipRules {
     private record Seat(List<String> peerUrls, boolean learner) {}
@@ -24,7 +24,7 @@ public final class MembershipRules {
     private final TreeMap<Long, Seat> seats = new TreeMap<>(Long::compareUnsigned);
     private final Set<Long> removed = new HashSet<>();
 
-    /** Starts over from what the storage or a snapshot says. */
+    /** Replaces the state with the members loaded from the storage or a snapshot. */
     public void reset(Collection<Member> members, Set<Long> removedIds) {
         seats.clear();
         members.forEach(m -> seats.put(m.id(), new Seat(m.peerUrls(), m.learner())));
@@ -32,12 +32,12 @@ public final class MembershipRules {
         removed.addAll(removedIds);
     }
 
-    /** Whether that id belonged to a member once and never will again. */
+    /** Returns whether the id belongs to a removed member. Such ids are never reused. */
     public boolean isRemoved(long id) {
         return removed.contains(id);
     }
 
-    /** Why {@code change} must not take place; {@code null} if it may. */
+    /** Returns the reason to reject {@code change}, or {@code null} if it is valid. */
     public KvError refusal(ConfChange change) {
         MemberChange carried = MemberChange.of(change);
         for (Change one : change.changes()) {
@@ -87,7 +87,7 @@ public final class MembershipRules {
         return learners >= carried.learnersMax() ? KvError.TOO_MANY_LEARNERS : null;
     }
 
-    /** A group without voters could never change again. */
+    /** Rejects the removal of the last voter, after which no entry could ever be committed. */
     private KvError lastVoter(Seat seat) {
         long voters = seats.values().stream().filter(s -> !s.learner()).count();
         return !seat.learner() && voters == 1 ? KvError.NOT_ENOUGH_STARTED : null;
@@ -102,7 +102,7 @@ public final class MembershipRules {
         return taken ? KvError.PEER_URL_EXISTS : null;
     }
 
-    /** Notes a change that takes place. */
+    /** Records a valid change. */
     public void apply(ConfChange change) {
         Member member = MemberChange.of(change).member();
         for (Change one : change.changes()) {

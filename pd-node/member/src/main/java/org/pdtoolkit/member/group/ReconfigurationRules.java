@@ -1,10 +1,10 @@
 package org.pdtoolkit.member.group;
 
 /**
- * What a change of members has to keep.
+ * Limits on membership changes.
  *
- * @param strict whether a change is refused that would leave the cluster without a safe quorum
- * @param learnersMax learners at one time
+ * @param strict whether to reject a change that would put the quorum at risk
+ * @param learnersMax maximum number of learners
  */
 public record ReconfigurationRules(boolean strict, int learnersMax) {
     public static final ReconfigurationRules DEFAULT = new ReconfigurationRules(true, 1);

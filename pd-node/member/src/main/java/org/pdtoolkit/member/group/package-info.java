@@ -1,5 +1,5 @@
 /**
- * The members of the group, the rules for changing them, and the state of Raft as other threads see
- * it. Start with {@link org.pdtoolkit.member.group.Membership}.
+ * The member list, the validation of membership changes, and the Raft state shared between threads.
+ * Start with {@link org.pdtoolkit.member.group.Membership}.
  */
 package org.pdtoolkit.member.group;

@@ -41,9 +41,11 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The apply thread: sole writer of the ordered store, the key-value machine, leases and members.
+ * The apply thread, which is the only writer of the ordered store, the key-value machine, the
+ * leases and the member list.
  *
- * <p>Takes committed entries in order; each becomes one batch of data and applied index.
+ * <p>Applies committed entries in order. Each entry becomes one atomic batch of data and applied
+ * index.
  */
 public final class ApplyLoop implements Worker {
     private static final Logger LOG = LogManager.getLogger(ApplyLoop.class);
@@ -53,18 +55,19 @@ public final class ApplyLoop implements Worker {
     /** An entry that takes longer is counted as slow, as in etcd. */
     private static final long SLOW_NANOS = 100_000_000;
 
-    /** Outcome of what members tell each other: no caller looks into it. */
+    /** The outcome of internal entries and membership changes. Callers ignore its value. */
     private static final Outcome DONE = new Outcome.Compacted(0);
 
-    /** Bytes of work on the way to a smaller store, between which writes are applied. */
+    /** Bytes to defragment in one step. Writes are applied between the steps. */
     private static final int RECLAIM_SLICE_BYTES = 4 << 20;
 
     /**
      * A committed entry.
      *
-     * @param change decoded membership change, else {@code null}
-     * @param members configuration after it; {@code null} when there is none or it is refused
-     * @param refused why the membership change does not take place, else {@code null}
+     * @param change the decoded membership change, or {@code null} for a normal entry
+     * @param members the configuration after the change; {@code null} for a normal entry or a
+     *     rejected change
+     * @param refused why the membership change was rejected, or {@code null}
      */
     record Item(Entry entry, ConfChange change, ConfState members, KvError refused) {}
 
@@ -91,14 +94,14 @@ public final class ApplyLoop implements Worker {
     private AppliedState applied;
     private long cutAtIndex;
 
-    /** Term of the leadership for which the leases' clocks run, 0 while they do not. */
+    /** The leader term in which the lease timers were started, or 0 while they are stopped. */
     private long leasesTerm;
 
-    /** The deletion that {@link #compactOn} began last. */
+    /** The deletion that {@link #compactOn} started last. */
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
     /**
-     * @param compactLog told up to which index the log is no longer needed
+     * @param compactLog called with the index up to which the log may be compacted
      */
     public ApplyLoop(
             NodeContext context,
@@ -127,7 +130,7 @@ public final class ApplyLoop implements Worker {
 
     // ---- from any thread ----------------------------------------------------------------------
 
-    /** Queues a task behind everything queued before; waits while the queue is full. */
+    /** Appends a task to the queue, and blocks while the queue is full. */
     void execute(Runnable task) {
         boolean interrupted = false;
         while (running) {
@@ -143,19 +146,19 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Queues a task, or returns false when the queue is full; for threads that must not wait. */
+    /** Queues a task without blocking. Returns false if the queue is full. */
     public boolean offer(Runnable task) {
         return queue.offer(task);
     }
 
-    /** Completes {@code deleted} once the records that compaction left behind are gone here. */
+    /** Completes {@code deleted} when this member has deleted all compacted revisions. */
     void awaitCompaction(CompletableFuture<Void> deleted) {
         boolean queued =
                 queue.offer(
                         () -> {
                             compactStep();
                             if (machine.compactionDue() && !deleted.isDone()) {
-                                // At the end of the queue, so that writes come in between.
+                                // Requeue at the tail, so that writes can run between the steps.
                                 awaitCompaction(deleted);
                             } else {
                                 deleted.complete(null);
@@ -166,7 +169,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Sets who hears of users and logins; to be called once, before the thread starts. */
+    /** Sets the listener for user changes and logins. Call once, before the thread starts. */
     public void authListener(AuthListener listener) {
         authListener = listener;
     }
@@ -178,7 +181,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Remembers who waits for the entry of that request. */
+    /** Registers the future to complete when the request's entry is applied. */
     void await(long request, CompletableFuture<Outcome> future) {
         pending.put(request, future);
         future.whenComplete(
@@ -190,27 +193,27 @@ public final class ApplyLoop implements Worker {
                 });
     }
 
-    /** Requests of this member that wait for their entry. */
+    /** Returns the number of local proposals that are waiting to be applied. */
     int pendingProposals() {
         return pending.size();
     }
 
-    /** Requests of this member whose outcome was not heard of. */
+    /** Returns the number of local proposals that failed or timed out. */
     long failedProposals() {
         return failed.sum();
     }
 
-    /** Entries since the start that took more than 100 ms. */
+    /** Returns the number of entries that took more than 100 ms to apply. */
     long slowApplies() {
         return slow.sum();
     }
 
-    /** Tells {@code rules} the members of the snapshot that {@link #install} has installed. */
+    /** Resets {@code rules} to the members of the snapshot installed by {@link #install}. */
     void resetRules(MembershipRules rules) {
         rules.reset(membership.members(), membership.removed());
     }
 
-    /** Ends the wait for a request that certainly never becomes an entry. */
+    /** Fails a pending request whose entry will certainly never be appended. */
     void refuse(long request, KvError error) {
         CompletableFuture<Outcome> waiting = pending.remove(request);
         if (waiting != null) {
@@ -218,7 +221,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Replaces the applied state by a received snapshot, behind everything queued before. */
+    /** Replaces the applied state with a received snapshot, after all tasks queued so far. */
     CompletableFuture<Void> install(Snapshot snapshot) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         execute(
@@ -271,7 +274,7 @@ public final class ApplyLoop implements Worker {
                 long taken = context.now() - begin;
                 if (taken > SLOW_NANOS) {
                     slow.increment();
-                    // Renewals wait for it, and could come too late by no fault of their own.
+                    // Keep-alives queue behind a slow entry, so extend the leases by the delay.
                     machine.leases().standStill(taken);
                 }
             }
@@ -326,7 +329,7 @@ public final class ApplyLoop implements Worker {
                 .collect(Collectors.joining(", "));
     }
 
-    /** How logs call that member. Thread: any. */
+    /** Returns a member's name for log messages. Thread: any. */
     String nameOf(long member) {
         return membership.nameOf(member);
     }
@@ -366,7 +369,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Whether {@link #apply} will understand the entry. Thread: any. */
+    /** Returns whether {@link #apply} can decode the entry. Thread: any. */
     public static boolean isReadable(Entry entry) {
         try {
             if (entry.type() != EntryType.NORMAL) {
@@ -378,7 +381,7 @@ public final class ApplyLoop implements Worker {
                 case KV -> Command.decode(envelope.payload());
                 case PUBLISH -> MemberCodec.decode(envelope.payload());
                 case HASH_ASK -> {
-                    // It has no content.
+                    // This kind has no payload.
                 }
                 case HASH_TELL -> CorruptionCheck.Report.decode(envelope.payload());
             }
@@ -394,7 +397,7 @@ public final class ApplyLoop implements Worker {
         state.applied(at.index(), at.term());
     }
 
-    /** Lets a linearizable read go on as soon as {@code index} is applied. */
+    /** Releases the waiting linearizable reads as soon as {@code index} is applied. */
     void release(long index, List<CompletableFuture<Void>> waiting) {
         for (CompletableFuture<Void> barrier : waiting) {
             if (index <= applied.index()) {
@@ -412,8 +415,8 @@ public final class ApplyLoop implements Worker {
     }
 
     /**
-     * Starts the leases' clocks when this member begins to lead, stops them when it ends. A new
-     * term is a new beginning: somebody else may have led, and renewed leases, in between.
+     * Starts the lease timers when this member becomes leader, and stops them when it steps down. A
+     * new term restarts the timers, because another leader may have renewed leases in between.
      */
     void refreshLeases() {
         long term = state.leadingTerm();
@@ -425,7 +428,7 @@ public final class ApplyLoop implements Worker {
         leasesTerm = term;
     }
 
-    /** Deletes all that a compaction left behind, on an idle node too. */
+    /** Continues deleting compacted revisions, so that compaction also finishes on an idle node. */
     public void compactOn() {
         compactStep();
         if (machine.compactionDue() && compaction.isDone()) {
@@ -440,19 +443,19 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Leases whose time is over, while this member leads. */
+    /** Returns the expired leases, or an empty list if this member is not the leader. */
     public List<Long> expiredLeases() {
         return leasesTerm != 0
                 ? machine.leases().expired(context.now(), EXPIRED_LEASES_MAX)
                 : List.of();
     }
 
-    /** Term of the leadership that {@link #expiredLeases} speaks for. */
+    /** Returns the leader term for which {@link #expiredLeases} is valid. */
     public long leasesTerm() {
         return leasesTerm;
     }
 
-    /** Seconds granted by the renewal, 0 for an unknown lease. */
+    /** Renews a lease and returns its TTL in seconds, or 0 if the lease is unknown. */
     long renewLease(long id) {
         if (leasesTerm == 0) {
             throw new KvException(KvError.NOT_LEADER);
@@ -460,7 +463,7 @@ public final class ApplyLoop implements Worker {
         return machine.leases().renew(id, context.now());
     }
 
-    /** How a lease stands on the clock of this leader. */
+    /** Returns a lease's status according to this leader's clock. */
     EtcdKv.LeaseStatus leaseStatus(long id, boolean withKeys) {
         if (leasesTerm == 0) {
             throw new KvException(KvError.NOT_LEADER);
@@ -474,8 +477,8 @@ public final class ApplyLoop implements Worker {
     }
 
     /**
-     * Makes the store smaller, a slice at a time behind whatever is queued. Thread: any. Fails with
-     * TOO_MANY_REQUESTS, STOPPED, or as the storage does when it is full.
+     * Defragments the store in small steps, interleaved with other queued tasks. Fails with
+     * TOO_MANY_REQUESTS, STOPPED, or the storage's disk-full error. Thread: any.
      */
     CompletableFuture<Void> reclaim() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -524,7 +527,7 @@ public final class ApplyLoop implements Worker {
         authListener.onReplaced();
         moved(at);
         releaseBarriers();
-        // Their entries, if any, are inside the snapshot: nobody can tell what came of them.
+        // The snapshot may cover the entries of pending requests, so their outcome is unknown.
         overtaken.forEach(f -> f.completeExceptionally(new KvException(KvError.TIMEOUT)));
         LOG.info("snapshot installed: index={} term={}", at.index(), at.term());
     }

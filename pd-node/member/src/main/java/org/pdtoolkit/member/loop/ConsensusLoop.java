@@ -39,11 +39,11 @@ import org.pdtoolkit.raft.Role;
 import org.pdtoolkit.raft.Status;
 
 /**
- * The consensus thread: sole owner of the Raft core and the log.
+ * The consensus thread, which is the only user of the Raft core and the log.
  *
- * <p>Everybody else posts to its bounded mailbox. All proposals found there become one append and
- * one fsync (group commit). The leader's appends and heartbeats leave before its own write,
- * everything else after it (Raft thesis 10.2.1).
+ * <p>Other threads post tasks to its bounded mailbox. All queued proposals become one append and
+ * one fsync (group commit). The leader sends appends and heartbeats before its own disk write, and
+ * other messages after it (Raft thesis 10.2.1).
  */
 public final class ConsensusLoop implements Worker {
     private static final Logger LOG = LogManager.getLogger(ConsensusLoop.class);
@@ -51,7 +51,7 @@ public final class ConsensusLoop implements Worker {
     private static final int DRAIN_MAX = 1_024;
     private static final int FORWARDED_MAX = 1_024;
 
-    /** How much of the leader's log a learner must have to be promoted (etcd). */
+    /** Percentage of the leader's log that a learner must have to be promoted, as in etcd. */
     private static final int READY_PERCENT = 90;
 
     private static final Runnable WAKE = () -> {};
@@ -82,22 +82,24 @@ public final class ConsensusLoop implements Worker {
 
     private Transfer transfer;
 
-    /** When this member won its present term, before it said so; only of use while it leads. */
+    /** When this member won the current term, taken before it sent any message as leader. */
     private long electedNanos;
 
-    /** This member leads and its own removal is committed. */
+    /** Whether this member is the leader and its own removal is committed. */
     private boolean leaving;
 
-    /** Its removal has taken effect. It may vote on, but no caller must rely on its leadership. */
+    /**
+     * Whether this leader's removal has taken effect. It may still vote but must not act as leader.
+     */
     private boolean gone;
 
-    /** When this thread last came to a tick. */
+    /** When this thread last processed a tick. */
     private volatile long tickedNanos;
 
-    /** A received snapshot is being installed, which takes as long as it takes. */
+    /** Whether a received snapshot is being installed, which has no time limit. */
     private volatile boolean installing;
 
-    /** A membership change has just made this member the only voter. */
+    /** Whether a membership change has just made this member the only voter. */
     private boolean alone;
 
     private record SnapshotReport(long peer, boolean success) {}
@@ -105,7 +107,7 @@ public final class ConsensusLoop implements Worker {
     private record Transfer(CompletableFuture<Void> done, int[] ticksLeft) {}
 
     /**
-     * @param promise already running when this member was here before
+     * @param promise must already be active if this member is restarting
      */
     public ConsensusLoop(
             NodeContext context,
@@ -136,20 +138,23 @@ public final class ConsensusLoop implements Worker {
 
     // ---- from any thread ----------------------------------------------------------------------
 
-    /** A tick is due. Ticks do not pile up: a stalled node must not count a burst of them. */
+    /**
+     * Schedules a tick. Pending ticks are coalesced, so that a stalled node does not process a
+     * burst.
+     */
     public void tick() {
         tickDue.set(true);
         mailbox.offer(WAKE);
     }
 
-    /** A message from a peer; dropped when the mailbox is full, as a network would. */
+    /** Queues a message from a peer. Drops the message if the mailbox is full. */
     public void step(Message message) {
         mailbox.offer(() -> onMessage(message));
     }
 
     /**
-     * Proposes an entry. When no leader takes it, it fails at once or waits, as it wants; otherwise
-     * it is completed by the thread that applies the entry.
+     * Proposes an entry. Without a leader, the proposal fails or waits according to {@link
+     * Proposal#waitsForLeader}. The apply thread completes it when the entry is applied.
      */
     void propose(Proposal proposal) {
         if (!mailbox.offer(() -> proposals.add(proposal))) {
@@ -158,8 +163,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Completes when this member, as leader, sees that {@code learner} has caught up; fails with
-     * NOT_LEADER, MEMBER_NOT_FOUND or LEARNER_NOT_READY.
+     * Checks on the leader that {@code learner} has caught up. Fails with NOT_LEADER,
+     * MEMBER_NOT_FOUND or LEARNER_NOT_READY.
      */
     public CompletableFuture<Void> caughtUp(long learner) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -190,25 +195,29 @@ public final class ConsensusLoop implements Worker {
         return done;
     }
 
-    /** Whether it has come to a tick within that time: it has not while its disk hangs. */
+    /**
+     * Returns whether this thread has processed a tick within the given time. A hung disk prevents
+     * that.
+     */
     public boolean isAlive(long withinNanos) {
         return installing || context.now() - tickedNanos <= withinNanos;
     }
 
-    /** Runs {@code task} on this thread; lost when the mailbox is full. */
+    /** Runs {@code task} on the consensus thread. Returns false if the mailbox is full. */
     boolean post(Runnable task) {
         return mailbox.offer(task);
     }
 
-    /** How long {@code peer} keeps its promise; settings may differ between members. */
+    /**
+     * Records the duration of a peer's {@link VoterPromise}, which depends on the peer's settings.
+     */
     public void promised(long peer, int millis) {
         promises.put(peer, millis);
     }
 
     /**
-     * Sets who hears when this member asks for votes, when it has won, and when it leads beyond
-     * doubt, with everything applied that was committed before. Called on the consensus and on the
-     * apply thread.
+     * Sets the listener that runs when this member campaigns, when it wins, and when it has applied
+     * all entries of earlier terms as leader. Called on the consensus and apply threads.
      */
     public void onElection(Runnable listener) {
         onElection = listener;
@@ -219,7 +228,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     public void reportSnapshot(long peer, boolean success) {
-        // Never lost: without it that peer would get nothing more.
+        // Use an unbounded queue: if the report were dropped, replication to the peer would stay
+        // paused.
         snapshotReports.add(new SnapshotReport(peer, success));
         mailbox.offer(WAKE);
     }
@@ -300,7 +310,7 @@ public final class ConsensusLoop implements Worker {
         pollForTurn();
         reads.dropStale();
         if (raft.role() == Role.LEADER) {
-            // Also proves leadership: its answer moves the fence.
+            // The responses to this read-index round extend the leader's quorum deadline.
             reads.prove();
             publishActivity();
             long now = context.now();
@@ -325,12 +335,14 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Gives up leadership by raising the term. The order to take over may still lie in the socket
-     * of a paused member, who would act on it whenever it wakes; with the term over it is void.
+     * Steps down by raising the term. A TimeoutNow message may still be in the socket buffer of a
+     * paused member, which would campaign when it resumes. The higher term invalidates that
+     * message.
      */
     private void endTerm() {
         if (raft.role() == Role.LEADER) {
-            // The core hears voters only, and this member may be none any more.
+            // Use a voter as the sender: the core ignores non-members, and this member may be
+            // removed.
             long voter = raft.status().confState().voters().get(0);
             stepNow(
                     Message.builder(MessageType.APP_RESP)
@@ -350,7 +362,8 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (gone && message.type() == MessageType.PROP) {
-            // No member will tell this member who leads next, but they will tell the sender.
+            // Return the proposal: a removed member never learns the next leader, but the sender
+            // will.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
@@ -359,8 +372,8 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (message.type() == MessageType.TIMEOUT_NOW) {
-            // The core does not campaign while a change is committed and has not taken effect, and
-            // a removed leader's order comes right behind the news of its removal.
+            // The core does not campaign while a committed change is unapplied, and a removed
+            // leader sends TimeoutNow right after committing its removal. Apply the change first.
             handleAll();
         }
         answerCandidate(message);
@@ -370,8 +383,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Keeps out what only a broken or newer member sends. An entry that cannot be read would stop
-     * every member when it is applied; a forwarded transfer would pass the fence by.
+     * Filters out messages that only a faulty or newer member sends. An undecodable entry would
+     * stop every member that applies it, and a forwarded leader transfer would bypass the fence.
      */
     private boolean isAcceptable(Message message) {
         if (message.type() == MessageType.TRANSFER_LEADER) {
@@ -381,7 +394,8 @@ public final class ConsensusLoop implements Worker {
                 || message.entries().stream().allMatch(ApplyLoop::isReadable)) {
             return true;
         }
-        LOG.warn("proposal of a peer cannot be read: from={}", apply.nameOf(message.from()));
+        LOG.warn(
+                "dropped a proposal that cannot be decoded: from={}", apply.nameOf(message.from()));
         return false;
     }
 
@@ -395,7 +409,10 @@ public final class ConsensusLoop implements Worker {
         noteLostLeadership(led);
     }
 
-    /** A leader is part of the quorum that its fence rests on: it owes the promise too. */
+    /**
+     * Starts the voter promise after stepping down, because a leader counts itself in its own
+     * quorum.
+     */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
             promise.heard(context.now());
@@ -409,7 +426,7 @@ public final class ConsensusLoop implements Worker {
             done.complete(null);
         } else {
             raft.transferLeader(target);
-            // 0 is also the transferee while there is no transfer.
+            // Check for 0 separately: transferee() also returns 0 when no transfer is in progress.
             if (target == 0 || raft.transferee() != target) {
                 done.completeExceptionally(new KvException(KvError.BAD_TRANSFEREE));
                 return;
@@ -418,7 +435,8 @@ public final class ConsensusLoop implements Worker {
                 transfer.done().completeExceptionally(new KvException(KvError.LEADER_CHANGED));
             }
             transfer = new Transfer(done, new int[] {options.electionTicks() + 1});
-            // The order leaves with the next Ready; from then on another member may lead.
+            // TimeoutNow is sent with the next Ready. From then on another member may be the
+            // leader.
             closeFence();
         }
     }
@@ -457,7 +475,8 @@ public final class ConsensusLoop implements Worker {
         }
         boolean leader = raft.role() == Role.LEADER;
         if (leader && MemberChange.removes(raft.id(), ready.committedEntries())) {
-            // The messages below tell the others, one of whom may lead as soon as it hears of it.
+            // The messages below announce the removal, after which another member may become leader
+            // at once.
             leaving = true;
             closeFence();
         }
@@ -470,8 +489,9 @@ public final class ConsensusLoop implements Worker {
             log.reset(ready.snapshot().index(), ready.snapshot().term(), ready.hardState());
             apply.resetRules(rules);
         }
-        // That a change is committed is on disk before it takes effect: a member that restarts must
-        // not decide by a configuration that others have left behind, alone least of all.
+        // Sync the commit index before a membership change takes effect. Otherwise a restarted
+        // member could use an obsolete configuration, in the worst case one in which it is the only
+        // voter.
         boolean sync = ready.mustSync() || MemberChange.anyIn(ready.committedEntries());
         persist(ready.hardState(), ready.entries(), sync);
         transport.send(late);
@@ -498,16 +518,17 @@ public final class ConsensusLoop implements Worker {
         }
         leaving = false;
         if (alone && raft.leader() == 0) {
-            // No need to wait for a timeout. Nor does the promise of a voter stand against it: the
-            // only voter owes it to no other member, since the last leader that another member may
-            // have been closed its fence before it told anyone that it was removed.
+            // The only voter can campaign without waiting for a timeout. The voter promise does not
+            // apply, because a removed leader closes its fence before it announces its removal.
             raft.campaign();
         }
         alone = false;
         noteSoftState();
     }
 
-    /** It never gets into the log: it cannot be, or another one is under way. */
+    /**
+     * Fails a membership change that the core dropped because it is invalid or another is pending.
+     */
     private void onIgnored(ConfChange change) {
         KvError impossible = rules.refusal(change);
         apply.refuse(
@@ -531,8 +552,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * The core forgets at the end of each quorum check who has answered; here an answer counts for
-     * one election timeout from when it was noticed.
+     * Publishes the peers that were active within the last election timeout. The core's own flags
+     * are not enough, because every quorum check resets them.
      */
     private void publishActivity() {
         long now = context.now();
@@ -589,8 +610,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * The first entry of a term is committed: a quorum has answered what was sent after the
-     * election. That proves as much as the first heartbeat round, and comes sooner.
+     * Called when the first entry of the term is committed. A quorum has then responded since the
+     * election, which confirms leadership sooner than the first heartbeat round.
      */
     private void onEstablished() {
         state.quorumDeadlineNanos(electedNanos + fenceNanos());
@@ -603,7 +624,7 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (mayLead() && raft.term() == round.ledTerm()) {
-            // The quorum answered heartbeats sent at or after this instant.
+            // A quorum acknowledged heartbeats that were sent at or after this time.
             state.quorumDeadlineNanos(round.sentNanos() + fenceNanos());
         }
         if (!round.waiting().isEmpty()) {
@@ -611,7 +632,10 @@ public final class ConsensusLoop implements Worker {
         }
     }
 
-    /** Whoever of the group keeps the shortest promise may have been needed for the quorum. */
+    /**
+     * Returns the shortest promise in the group, because any member may have been part of the
+     * quorum.
+     */
     private long fenceNanos() {
         int millis = options.promiseMillis();
         for (int promised : promises.values()) {
@@ -620,7 +644,10 @@ public final class ConsensusLoop implements Worker {
         return millis * 1_000_000L;
     }
 
-    /** Membership changes take effect in the core here, in log order, before the next Ready. */
+    /**
+     * Passes committed entries to the apply thread. Membership changes are applied to the core
+     * here, in log order and before the next Ready.
+     */
     private void handOver(List<Entry> entries) {
         List<ApplyLoop.Item> items = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
@@ -644,14 +671,14 @@ public final class ConsensusLoop implements Worker {
     private void onChanged(ConfChange change, ConfState members) {
         for (Change one : change.changes()) {
             if (one.type() == ChangeType.REMOVE_NODE) {
-                // Only now: a promise that was told before its member was added must stay.
+                // Drop a promise only on removal, because it can arrive before its member is added.
                 promises.remove(one.nodeId());
             }
         }
         alone = members.voters().equals(List.of(raft.id())) && members.votersOutgoing().isEmpty();
     }
 
-    /** A removed leader asks the voter that has most of the log to take over. */
+    /** Transfers leadership from this removed leader to the active voter with the longest log. */
     private void leave() {
         Status.PeerProgress heir = null;
         for (Status.PeerProgress peer : raft.status().progress()) {
@@ -665,10 +692,11 @@ public final class ConsensusLoop implements Worker {
             endTerm();
             return;
         }
-        LOG.info("removed leader hands over: to={}", apply.nameOf(heir.id()));
+        LOG.info(
+                "this leader was removed, transferring leadership: to={}", apply.nameOf(heir.id()));
         startTransfer(heir.id(), new CompletableFuture<>());
         if (transfer == null) {
-            // The heir cannot take over just now; no transfer will end this term.
+            // The transfer could not start, so step down directly.
             endTerm();
         }
     }

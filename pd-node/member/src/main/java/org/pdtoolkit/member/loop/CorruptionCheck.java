@@ -23,25 +23,25 @@ import org.pdtoolkit.member.start.StartDecision;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Finds a member whose key space differs from that of the others.
+ * Detects a member whose key space differs from that of the others.
  *
- * <p>An entry of the log asks; since every member applies it after the same changes, all speak of
- * the same revision. Each computes its checksum beside the apply thread and tells it with an entry
- * of its own. The leader compares what it is told: when most members agree, those that do not are
- * corrupt; when no majority agrees and all have told, somebody is, and the alarm is that of member
- * 0. Only checksums of equal compact revisions are compared, so a compaction in between makes a
- * round undecided, not wrong. Source: etcd's corruption check, which trusts the leader instead.
+ * <p>A HASH_ASK log entry starts a round. Every member applies it at the same revision, computes a
+ * checksum off the apply thread, and proposes the result as a HASH_TELL entry. The leader compares
+ * the checksums. If a majority agrees, the other members are corrupt. If all have reported and no
+ * majority agrees, the alarm is raised for member 0. Only checksums with equal compact revisions
+ * are compared, so a concurrent compaction makes a round inconclusive instead of raising a false
+ * alarm. Based on etcd's corruption check, which trusts the leader instead of the majority.
  *
- * <p>Thread: {@link #look} by the timer; entries come from apply; the checksums are computed by
- * this worker, the newest question only.
+ * <p>Thread: the timer calls {@link #poll}, the apply thread delivers the entries, and this worker
+ * computes the checksum for the latest round only.
  */
 public final class CorruptionCheck implements Worker {
     private static final Logger LOG = LogManager.getLogger(CorruptionCheck.class);
 
     /**
-     * What a member tells.
+     * One member's checksum.
      *
-     * @param round index of the question's entry
+     * @param round index of the HASH_ASK entry
      */
     public record Report(long round, long member, long revision, long compactRevision, int crc) {
         private static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
@@ -53,11 +53,12 @@ public final class CorruptionCheck implements Worker {
         }
 
         /**
-         * @throws IllegalArgumentException for anything {@link #encode} did not write
+         * @throws IllegalArgumentException if the input has the wrong size
          */
         public static Report decode(Bytes encoded) {
             if (encoded.size() != BYTES) {
-                throw new IllegalArgumentException("a checksum of " + encoded.size() + " bytes");
+                throw new IllegalArgumentException(
+                        "invalid checksum report of " + encoded.size() + " bytes");
             }
             ByteBuffer bytes = encoded.asByteBuffer();
             return new Report(
@@ -73,7 +74,7 @@ public final class CorruptionCheck implements Worker {
         }
     }
 
-    /** What two members must have in common to hold the same. */
+    /** The values that must match for two members to have the same data. */
     private record Sum(long revision, long compactRevision, int crc) {
         boolean comparable(Sum other) {
             return revision == other.revision && compactRevision == other.compactRevision;
@@ -92,12 +93,12 @@ public final class CorruptionCheck implements Worker {
     private volatile KvService kv;
     private volatile boolean running = true;
 
-    /** Only touched by the timer. */
+    /** Only the timer accesses this field and the next. */
     private long lookedNanos;
 
     private boolean asksFirst;
 
-    /** Only touched by apply. */
+    /** Only the apply thread accesses this field and the next. */
     private final Map<Long, Report> told = new TreeMap<>();
 
     private long round;
@@ -117,7 +118,7 @@ public final class CorruptionCheck implements Worker {
         this.lookedNanos = context.now();
     }
 
-    /** Sets what takes this check's entries; to be called before the threads start. */
+    /** Sets the service through which checksums are proposed. Call before the threads start. */
     public void connect(KvService proposals) {
         kv = proposals;
     }
@@ -125,8 +126,8 @@ public final class CorruptionCheck implements Worker {
     // ---- the timer ----------------------------------------------------------------------------
 
     /**
-     * Asks when it is time: once after the start by a member that has been here before, then by the
-     * leader once in each period.
+     * Starts a round if one is due. A restarted member starts one round, and the leader starts one
+     * per period.
      */
     public void poll() {
         long now = context.now();
@@ -141,7 +142,7 @@ public final class CorruptionCheck implements Worker {
 
     // ---- apply --------------------------------------------------------------------------------
 
-    /** An entry of the two kinds that are for this check. */
+    /** Handles a HASH_ASK or HASH_TELL entry. */
     void onEntry(Envelope envelope, long index) {
         if (envelope.kind() == Envelope.Kind.HASH_ASK) {
             round = index;
@@ -188,7 +189,7 @@ public final class CorruptionCheck implements Worker {
 
     private void raise(long member, Sum found, Sum agreed) {
         LOG.error(
-                "members differ: member={} found={} others={}",
+                "data corruption detected, checksums differ: member={} found={} others={}",
                 membership.nameOf(member),
                 found,
                 agreed);
@@ -216,10 +217,12 @@ public final class CorruptionCheck implements Worker {
                             hash.crc());
             kv.propose(Envelope.Kind.HASH_TELL, report.encode());
         } catch (KvException compactedMeanwhile) {
-            LOG.debug("no checksum: revision={}", question.revision());
+            LOG.debug(
+                    "checksum skipped, the revision was compacted: revision={}",
+                    question.revision());
         } catch (StorageException e) {
-            // A reader that needs these bytes will stop the node; here nothing depends on them.
-            LOG.error("no checksum: the store cannot be read: {}", e.getMessage());
+            // Not fatal here. A request that reads the same data will stop the node.
+            LOG.error("checksum failed, cannot read the store: {}", e.getMessage());
         }
     }
 

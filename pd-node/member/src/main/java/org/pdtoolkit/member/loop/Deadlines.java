@@ -9,11 +9,13 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
-/** Ends requests that have waited too long. Thread: any. */
+/** Times out pending requests. Thread: any. */
 final class Deadlines {
     private final NodeContext context;
 
-    /** By a running number, so that a simulated run ends them in the same order again. */
+    /**
+     * Keyed by a sequence number, so that a simulation expires requests in a reproducible order.
+     */
     private final ConcurrentMap<Long, Deadline> deadlines = new ConcurrentHashMap<>();
 
     private final AtomicLong nextDeadline = new AtomicLong();
@@ -28,7 +30,7 @@ final class Deadlines {
     /**
      * Fails {@code future} if it is not done within the request timeout.
      *
-     * @param reason asked when that happens
+     * @param reason supplies the error at the time of the timeout
      */
     void watch(CompletableFuture<?> future, Supplier<KvError> reason) {
         long timeout = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
@@ -49,7 +51,7 @@ final class Deadlines {
         }
     }
 
-    /** Ends what has waited too long. Thread: timer. */
+    /** Fails the requests whose deadline has passed. Thread: timer. */
     void expire() {
         long now = context.now();
         for (Deadline deadline : deadlines.values()) {
@@ -59,7 +61,7 @@ final class Deadlines {
         }
     }
 
-    /** Ends everything that waits, and whatever comes from now on. */
+    /** Fails all pending and future requests with STOPPED. */
     void stop() {
         stopped = true;
         KvException reason = new KvException(KvError.STOPPED);

@@ -3,17 +3,20 @@ package org.pdtoolkit.member.loop;
 import org.pdtoolkit.raft.MessageType;
 import org.pdtoolkit.raft.Role;
 
-/** Which messages promise nothing that has to be on disk before, and so need not wait for it. */
+/** Decides which messages may be sent before the Ready that contains them is persisted. */
 final class EarlyMessages {
     private EarlyMessages() {}
 
     /**
-     * A leader's entries count for the others, not for itself. A candidate asks for votes while it
-     * writes down its own, which counts only once it is on disk: if it crashes before, it may vote
-     * for another in that term, or ask again in its own name. Answers to the first request may
-     * reach it then, so the log that the request boasts of must outlive the crash.
+     * Returns whether a message may be sent before the disk write.
      *
-     * @param logWritten whether all of the member's log is on disk
+     * <p>A leader may send appends and heartbeats, because it counts its own entries only once they
+     * are durable. A candidate may request votes while it persists its own vote, which also counts
+     * only once it is durable. After a crash it may vote for another member in that term or
+     * campaign again, and may then receive responses to the first request. The log advertised in
+     * that request must therefore already be durable.
+     *
+     * @param logWritten whether the member's whole log is on disk
      */
     static boolean mayLeave(Role role, MessageType type, boolean logWritten) {
         return switch (role) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What a normal log entry carries.
+ * The payload of a normal log entry.
  *
  * <pre>
  *  0       1      2             10
@@ -13,7 +13,7 @@ import org.pdtoolkit.bytes.Bytes;
  *  +-------+------+-------------+---------
  * </pre>
  *
- * @param request finds the waiting caller on the member that proposed it
+ * @param request id of the pending request on the proposing member
  */
 public record Envelope(Kind kind, long request, Bytes payload) {
     public static final int HEADER_BYTES = 2 + Long.BYTES;
@@ -24,7 +24,7 @@ public record Envelope(Kind kind, long request, Bytes payload) {
         KV,
         /** A member publishes its name and client URLs. */
         PUBLISH,
-        /** Every member is to tell the checksum of its key space as of this entry. */
+        /** Asks every member for the checksum of its key space as of this entry. */
         HASH_ASK,
         /** A member's checksum, {@link CorruptionCheck.Report}. */
         HASH_TELL;
@@ -40,7 +40,7 @@ public record Envelope(Kind kind, long request, Bytes payload) {
     }
 
     /**
-     * @throws IllegalArgumentException for anything this version did not write
+     * @throws IllegalArgumentException if the entry is truncated or has an unknown version or kind
      */
     public static Envelope decode(byte[] data) {
         if (data.length < HEADER_BYTES
@@ -49,8 +49,7 @@ public record Envelope(Kind kind, long request, Bytes payload) {
             throw new IllegalArgumentException(
                     "log entry of "
                             + data.length
-                            + " bytes is of a format this version does not"
-                            + " read");
+                            + " bytes has a format that this version cannot read");
         }
         ByteBuffer buffer = ByteBuffer.wrap(data);
         buffer.get();

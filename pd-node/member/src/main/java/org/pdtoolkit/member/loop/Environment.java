@@ -8,29 +8,29 @@ import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * Everything that a node takes from the machine it runs on: time, chance, disk, network, threads.
- * With another one the same node runs inside a simulation.
+ * The node's access to clocks, randomness, disk, network and threads. A simulation runs the same
+ * node with its own implementation.
  *
- * <p>One for each run of a node. Thread: any.
+ * <p>Each run of a node has its own instance. Thread: any.
  */
 public interface Environment {
-    /** Monotonic nanoseconds on the scale of {@link System#nanoTime}; never goes back. */
+    /** Returns monotonic time in nanoseconds, like {@link System#nanoTime}. */
     long monotonicNanos();
 
-    /** Wall clock as unix milliseconds; may jump either way at any time. */
+    /** Returns the wall clock in Unix milliseconds. It may jump forward or backward at any time. */
     long wallMillis();
 
-    /** Where all chance of this run comes from. */
+    /** Returns the seed for all randomness in this run. */
     long seed();
 
-    /** Opens the data directory; errors as {@link NodeOptions#storage} has them. */
+    /** Opens the data directory with the backend given by {@link NodeOptions#storage}. */
     Storage openStorage(NodeOptions options);
 
     PeerNetwork network(PeerIdentity self, PeerHandler handler, NodeOptions options);
 
     Workers workers();
 
-    /** The machine itself. */
+    /** Returns the production environment. */
     static Environment real() {
         return new Environment() {
             private final Workers workers = new ThreadWorkers();

@@ -9,10 +9,9 @@ import org.pdtoolkit.raft.MessageType;
 import org.pdtoolkit.raft.RaftNode;
 
 /**
- * What peers propose through this member, while no member can take it: leadership is on its way to
- * another member, or one membership change waits for another. The core would drop such proposals
- * without telling, and their senders would wait in vain. As soon as somebody takes them they go on
- * to the member that leads then.
+ * Buffers proposals forwarded by peers during a leader transfer, or while a membership change must
+ * wait for a pending one. The core would drop these proposals silently and their senders would time
+ * out. They are passed to the current leader as soon as it accepts proposals.
  *
  * <p>Thread: consensus.
  */
@@ -26,8 +25,8 @@ final class ForwardedProposals {
     private final Queue<Kept> kept = new ArrayDeque<>();
 
     /**
-     * @param own knows whether anybody takes proposals
-     * @param keptMax messages; what comes when so many wait is lost
+     * @param own the local proposal queue, which knows whether a leader accepts proposals
+     * @param keptMax maximum number of buffered messages; further messages are dropped
      */
     ForwardedProposals(NodeContext context, RaftNode raft, ProposalQueue own, int keptMax) {
         this.context = context;
@@ -36,7 +35,7 @@ final class ForwardedProposals {
         this.keptMax = keptMax;
     }
 
-    /** Keeps {@code message} if it is a proposal that has to wait. */
+    /** Buffers {@code message} and returns true if it is a proposal that cannot be accepted now. */
     boolean keeps(Message message) {
         if (message.type() != MessageType.PROP || isTaken(message)) {
             return false;
@@ -47,12 +46,10 @@ final class ForwardedProposals {
         return true;
     }
 
-    /**
-     * The first of those that wait, if it need not wait any longer; {@code null} if there is none.
-     */
+    /** Returns the oldest buffered proposal if it can be accepted now, otherwise {@code null}. */
     Message next() {
         long patience = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
-        // Its sender has given up by then.
+        // Drop proposals whose request has already timed out on the sender.
         kept.removeIf(one -> context.now() - one.sinceNanos() > patience);
         return !kept.isEmpty() && isTaken(kept.peek().message()) ? kept.remove().message() : null;
     }

@@ -35,12 +35,14 @@ import org.pdtoolkit.raft.ChangeType;
 import org.pdtoolkit.raft.ConfChange;
 
 /**
- * The replicated store of this member: writes through Raft, reads behind a read-index barrier.
+ * This member's replicated store. Writes go through Raft, and reads wait for a read-index barrier.
  *
- * <p>Futures complete on the apply thread, or on the timer thread when time runs out.
+ * <p>Futures complete on the apply thread, or on the timer thread after a timeout.
  */
 public final class KvService implements EtcdKv {
-    /** Committed entries not yet applied above which clients' writes are refused (etcd). */
+    /**
+     * Client writes are rejected when more committed entries than this are unapplied, as in etcd.
+     */
     private static final long APPLY_LAG_MAX = 5_000;
 
     private final NodeContext context;
@@ -50,8 +52,8 @@ public final class KvService implements EtcdKv {
     private final GroupState state;
 
     /**
-     * Random at first: a request of this run must not be taken for one of an earlier run whose
-     * entry is replayed.
+     * Starts at a random value, so that a replayed entry from an earlier run cannot match a new
+     * request.
      */
     private final AtomicLong nextRequest;
 
@@ -61,12 +63,12 @@ public final class KvService implements EtcdKv {
     /** Whether writes wait for a leader. */
     private final boolean waitsForLeader;
 
-    /** In whose name requests are made; {@code null} for this program itself. */
+    /** The client on whose behalf requests are made, or {@code null} for internal requests. */
     private final Identity client;
 
     private final AtomicReference<StoreQuota> quota;
 
-    /** The only term in which writes are made, as its leader; or {@link Proposal#ANY_TERM}. */
+    /** The term that this member must lead for writes to succeed, or {@link Proposal#ANY_TERM}. */
     private final long term;
 
     private final int requestBytesMax;
@@ -114,7 +116,7 @@ public final class KvService implements EtcdKv {
         this.requestBytesMax = requestBytesMax;
     }
 
-    /** The same store for callers whose writes wait for a leader. */
+    /** Returns a view of this store whose writes wait for a leader. */
     public KvService waitingForLeader() {
         return new KvService(this, null, true, Proposal.ANY_TERM, requestBytesMax);
     }
@@ -135,7 +137,7 @@ public final class KvService implements EtcdKv {
                 this, client, waitsForLeader, term, Math.max(bytesMax, requestBytesMax));
     }
 
-    /** Sets what clients' requests must fit into. To be called once, before the node starts. */
+    /** Sets the storage quota. Call once, before the node starts. */
     public void limit(StoreQuota newQuota) {
         quota.set(newQuota);
     }
@@ -176,8 +178,8 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Shortest lease of etcd's clients, in seconds: one and a half election timeouts, rounded up.
-     * Here and not where leases are granted, since members may differ in it.
+     * Returns the minimum lease TTL for etcd clients in seconds: 1.5 election timeouts, rounded up.
+     * Enforced before proposing and not on apply, because members may have different timeouts.
      */
     private long ttlMin() {
         return (3 * context.options().electionTimeoutMillis() + 1_999) / 2_000;
@@ -197,7 +199,9 @@ public final class KvService implements EtcdKv {
                 });
     }
 
-    /** Answers on the apply thread, behind what was applied before, if this member leads. */
+    /**
+     * Runs {@code look} on the apply thread, or fails with NOT_LEADER without a confirmed quorum.
+     */
     private <T> CompletableFuture<T> asLeader(Supplier<T> look) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         watchDeadline(answer);
@@ -266,7 +270,7 @@ public final class KvService implements EtcdKv {
 
     private CompletableFuture<Long> afterDeletion(long revision) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
-        // A million records take longer than a request may. etcd waits for them too.
+        // No timeout, as in etcd: deleting a million records takes longer than the request timeout.
         deadlines.watchForStop(deleted);
         apply.awaitCompaction(deleted);
         return deleted.thenApply(done -> revision);
@@ -300,14 +304,14 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Revokes a lease that has run out by the clock of the leader of {@code term}; does nothing
-     * once that leadership is over, since a later leader may have renewed the lease.
+     * Revokes a lease that expired while this member led {@code leaderTerm}. Does nothing after
+     * that term, because a later leader may have renewed the lease.
      */
     public void revokeExpired(long id, long leaderTerm) {
         propose(Envelope.Kind.KV, new Command.LeaseRevoke(id).encode(), leaderTerm);
     }
 
-    /** Proposes an entry of another kind than a command. */
+    /** Proposes an entry of the given kind. */
     public CompletableFuture<Outcome> propose(Envelope.Kind kind, Bytes payload) {
         return propose(kind, payload, term);
     }
@@ -345,7 +349,7 @@ public final class KvService implements EtcdKv {
                 : KvError.TIMEOUT;
     }
 
-    /** Proposes a membership change; completes when it is applied here, or refused. */
+    /** Proposes a membership change. Completes when the change is applied locally or rejected. */
     public CompletableFuture<Outcome> change(
             ChangeType type, long id, Member member, int learnersMax) {
         long request = nextRequest.incrementAndGet();
@@ -354,12 +358,12 @@ public final class KvService implements EtcdKv {
         return send(request, proposal).thenApply(KvService::accepted);
     }
 
-    /** Ends what has waited too long. Thread: timer. */
+    /** Fails the requests whose deadline has passed. Thread: timer. */
     public void expire() {
         deadlines.expire();
     }
 
-    /** Ends everything that waits, and whatever is asked from now on. */
+    /** Fails all pending and future requests with STOPPED. */
     public void stop() {
         deadlines.stop();
     }
@@ -385,7 +389,7 @@ public final class KvService implements EtcdKv {
         return barrier().thenApply(done -> readNow(op, read));
     }
 
-    /** Nothing is shown that a change of permissions has overtaken meanwhile. */
+    /** Reads with a permission check, and fails if the permissions changed during the read. */
     private <T> T readNow(Op op, Supplier<T> read) {
         AuthView before = machine.auth();
         requireAccess(access -> access.require(op));
@@ -396,7 +400,7 @@ public final class KvService implements EtcdKv {
         return result;
     }
 
-    /** Checks what the client may do as of now; this program itself may do everything. */
+    /** Checks the client's current permissions. Internal requests are always allowed. */
     private void requireAccess(Consumer<OpAccess> check) {
         if (client != null && machine.auth().enabled()) {
             check.accept(machine.access(client.caller()));
@@ -427,7 +431,10 @@ public final class KvService implements EtcdKv {
         return command(command).thenApply(leased -> ((Outcome.Leased) leased).lease());
     }
 
-    /** Proposes a command, in the client's name if there is one. Fails if it is refused. */
+    /**
+     * Proposes a command, on behalf of the client if there is one. Fails if the command is
+     * rejected.
+     */
     public CompletableFuture<Outcome> command(Command command) {
         Command signed;
         try {
@@ -453,8 +460,8 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * A caller that has not logged in need not fill the log with what will be refused. Whether the
-     * others may is seen when the entry is applied: what this member has applied so far may be old.
+     * Returns the caller, and rejects an unauthenticated one early to keep its commands out of the
+     * log. Permissions are checked on apply, because this member's auth state may be stale.
      */
     private Caller callerOf(Command command) {
         boolean login =

@@ -5,12 +5,12 @@ import java.util.function.Consumer;
 import org.pdtoolkit.member.start.RuntimeOptions;
 
 /**
- * What the parts of one node share.
+ * Dependencies shared by the components of one node.
  *
- * @param random for the construction of the parts, on one thread
- * @param onFatal told once when the node cannot go on
- * @param timings where the owners of log and store record how long it takes
- * @param peers how long the other members take
+ * @param random used only during construction, on one thread
+ * @param onFatal called once on a fatal error
+ * @param timings receives the latencies of the log and the store
+ * @param peers measures round-trip times to the peers
  */
 public record NodeContext(
         RuntimeOptions options,

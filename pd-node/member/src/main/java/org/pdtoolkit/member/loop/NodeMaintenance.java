@@ -14,7 +14,7 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
-/** Looks after the store of this member; reads go through views, which no client waits for. */
+/** Maintenance operations on this member's store. Reads use views and do not block clients. */
 public final class NodeMaintenance implements Maintenance {
     private final OrderedStore store;
     private final KvMachine machine;
@@ -32,7 +32,7 @@ public final class NodeMaintenance implements Maintenance {
     @Override
     public Progress progress() {
         OrderedStore.Usage usage = store.usage();
-        long applied = state.appliedIndex(); // before the commit index, which it follows
+        long applied = state.appliedIndex(); // read first: it never exceeds the commit index
         return new Progress(
                 usage.totalBytes(),
                 usage.liveBytes(),
@@ -79,7 +79,7 @@ public final class NodeMaintenance implements Maintenance {
         return apply.reclaim();
     }
 
-    /** The same, once the records that the last compaction left behind are gone. */
+    /** Defragments the store after the revisions of the last compaction are deleted. */
     CompletableFuture<Void> reclaimCompacted() {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         apply.awaitCompaction(deleted);

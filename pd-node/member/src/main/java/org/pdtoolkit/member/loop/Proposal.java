@@ -6,9 +6,9 @@ import org.pdtoolkit.raft.ConfChange;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 
-/** An entry on its way into the log, and what came of it. */
+/** A proposed log entry and the future of its outcome. */
 final class Proposal extends CompletableFuture<Outcome> {
-    /** For a proposal that the member that leads may take. */
+    /** Marks a proposal that any leader may append. */
     static final long ANY_TERM = 0;
 
     private final byte[] data;
@@ -19,9 +19,8 @@ final class Proposal extends CompletableFuture<Outcome> {
     private volatile boolean proposed;
 
     /**
-     * @param term the only term, led by this member, in which it may be appended, or {@link
-     *     #ANY_TERM}
-     * @param waitsForLeader whether it does, instead of failing at once
+     * @param term the term that this member must lead to append the entry, or {@link #ANY_TERM}
+     * @param waitsForLeader whether to wait for a leader instead of failing at once
      */
     Proposal(byte[] data, long term, boolean waitsForLeader, long startNanos) {
         this.data = data;
@@ -31,7 +30,7 @@ final class Proposal extends CompletableFuture<Outcome> {
         this.startNanos = startNanos;
     }
 
-    /** A membership change, which waits for a leader that may take it. */
+    /** Creates a membership change proposal, which always waits for a leader. */
     Proposal(ConfChange change, long startNanos) {
         this.data = new byte[0];
         this.change = change;
@@ -40,7 +39,7 @@ final class Proposal extends CompletableFuture<Outcome> {
         this.startNanos = startNanos;
     }
 
-    /** The membership change, {@code null} for a normal entry. */
+    /** Returns the membership change, or {@code null} for a normal entry. */
     ConfChange change() {
         return change;
     }
@@ -53,22 +52,24 @@ final class Proposal extends CompletableFuture<Outcome> {
         return waitsForLeader;
     }
 
-    /** When it began to wait. */
+    /** Returns when the proposal was created. */
     long startNanos() {
         return startNanos;
     }
 
-    /** Whether it may still be appended as matters stand. */
+    /** Returns whether the current role and term allow this proposal to be appended. */
     boolean fits(RaftNode raft) {
         return term == ANY_TERM || (raft.role() == Role.LEADER && raft.term() == term);
     }
 
-    /** Whether it is for the leader that this member will be if it gets the votes. */
+    /**
+     * Returns whether this proposal is for the term in which this member is currently a candidate.
+     */
     boolean waitsForVotes(RaftNode raft) {
         return term != ANY_TERM && raft.role() == Role.CANDIDATE && raft.term() == term;
     }
 
-    /** Raft took it: from now on it may be committed. Thread: consensus. */
+    /** Records that the proposal was passed to Raft and may be committed. Thread: consensus. */
     void markProposed() {
         proposed = true;
     }

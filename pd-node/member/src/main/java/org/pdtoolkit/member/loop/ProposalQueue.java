@@ -9,9 +9,8 @@ import org.pdtoolkit.raft.RaftException;
 import org.pdtoolkit.raft.RaftNode;
 
 /**
- * What this member's callers propose, on its way into the core: all that wait at one turn become
- * one append (group commit), and those that wait for a leader wait on while no member can take
- * them.
+ * Queues local proposals for the Raft core. All proposals of one loop iteration become one append
+ * (group commit). Proposals that wait for a leader stay queued until a leader accepts them.
  *
  * <p>Thread: consensus.
  */
@@ -23,14 +22,15 @@ final class ProposalQueue {
     private final int parkedMax;
     private final List<Proposal> proposals = new ArrayList<>();
 
-    /** Patient ones, in order, while there is no leader to take them or a change is under way. */
+    /** Proposals that wait for a leader or for a pending membership change, in order. */
     private final List<Proposal> parked = new ArrayList<>();
 
-    /** For the term in which this member asks for votes. */
+    /** Proposals to append if this member wins the current election. */
     private final List<Proposal> ifElected = new ArrayList<>();
 
     /**
-     * @param parkedMax proposals that may wait for a leader; more are refused
+     * @param parkedMax maximum number of proposals that wait for a leader; further ones are
+     *     rejected
      */
     ProposalQueue(RaftNode raft, MembershipRules rules, int parkedMax) {
         this.raft = raft;
@@ -48,7 +48,10 @@ final class ProposalQueue {
         }
     }
 
-    /** The core has appended what was given for the case that this member wins, or dropped it. */
+    /**
+     * Clears {@link #ifElected} after the election, when the core has appended or dropped the
+     * entries.
+     */
     private void endElection() {
         if (ifElected.isEmpty() || ifElected.get(0).waitsForVotes(raft)) {
             return;
@@ -56,14 +59,15 @@ final class ProposalQueue {
         for (Proposal proposal : ifElected) {
             proposal.markProposed();
             if (!proposal.fits(raft)) {
-                // It may have won, and lost again before anybody looked.
+                // This member may have won and lost leadership since the last check, so the outcome
+                // is unknown.
                 proposal.completeExceptionally(new KvException(KvError.LEADER_CHANGED));
             }
         }
         ifElected.clear();
     }
 
-    /** Gives the core what it may take now. */
+    /** Passes the queued proposals to the core, except those that must wait. */
     void flush() {
         endElection();
         unpark();
@@ -100,7 +104,7 @@ final class ProposalQueue {
             from.forEach(waiting -> park(waiting, KvError.NO_LEADER));
             return;
         }
-        // Before they leave: what was proposed may be committed, whatever is heard of it.
+        // Mark them first: once proposed, an entry may be committed even if its request fails.
         from.forEach(Proposal::markProposed);
         try {
             proposing.run();
@@ -128,8 +132,8 @@ final class ProposalQueue {
     }
 
     /**
-     * Whether there is a leader that takes proposals. One that was removed hands over, and would
-     * lose what still comes.
+     * Returns whether there is a leader that accepts proposals. A removed leader does not, because
+     * it is transferring leadership and would drop them.
      */
     boolean acceptsProposals() {
         return raft.leader() != 0 && raft.transferee() == 0 && !rules.isRemoved(raft.leader());

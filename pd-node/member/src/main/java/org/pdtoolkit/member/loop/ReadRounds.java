@@ -11,15 +11,15 @@ import org.pdtoolkit.raft.ReadState;
 import org.pdtoolkit.raft.Role;
 
 /**
- * Read-index requests to the group: all reads that wait at one turn share one.
+ * Batches linearizable reads: all reads of one loop iteration share one read-index request.
  *
  * <p>Thread: consensus.
  */
 final class ReadRounds {
     /**
-     * One request, and who waits for it.
+     * One read-index request and the reads that wait for it.
      *
-     * @param ledTerm term that this member led when it asked, 0 when it did not lead
+     * @param ledTerm this member's term if it was the leader when it sent the request, otherwise 0
      */
     record Round(long sentNanos, long ledTerm, List<CompletableFuture<Void>> waiting) {}
 
@@ -28,7 +28,9 @@ final class ReadRounds {
     private final List<CompletableFuture<Void>> reads = new ArrayList<>();
     private final Map<Long, Round> rounds = new LinkedHashMap<>();
 
-    /** Random at first: a late answer to an earlier run of this member must not fit. */
+    /**
+     * Starts at a random value, so that a late response to an earlier run cannot match a new round.
+     */
     private long nextRound;
 
     ReadRounds(NodeContext context, RaftNode raft) {
@@ -41,7 +43,7 @@ final class ReadRounds {
         reads.add(read);
     }
 
-    /** Asks for those that came since the last turn. */
+    /** Starts a round for the reads added since the last call. */
     void flush() {
         if (!reads.isEmpty()) {
             start(new ArrayList<>(reads));
@@ -49,7 +51,7 @@ final class ReadRounds {
         }
     }
 
-    /** Asks for no client: the answer proves leadership. */
+    /** Starts a round without reads, whose response confirms leadership. */
     void prove() {
         start(List.of());
     }
@@ -61,7 +63,9 @@ final class ReadRounds {
         raft.readIndex(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 
-    /** Requests may be lost anywhere; who still waits after a while asks again in a new round. */
+    /**
+     * Drops rounds older than half an election timeout, which may be lost, and retries their reads.
+     */
     void dropStale() {
         long now = context.now();
         long patience = context.options().electionTimeoutMillis() * 500_000L;
@@ -78,7 +82,10 @@ final class ReadRounds {
         reads.addAll(again);
     }
 
-    /** The round that was answered, {@code null} if it is none of this run or given up. */
+    /**
+     * Removes and returns the round for a response, or {@code null} if it is unknown or was
+     * dropped.
+     */
     Round answered(ReadState read) {
         return read.context().length == Long.BYTES
                 ? rounds.remove(ByteBuffer.wrap(read.context()).getLong())

@@ -6,7 +6,7 @@ import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /**
- * How long the other members take to answer a heartbeat. What is asked meanwhile does not count.
+ * Measures the heartbeat round-trip time to each peer, from the oldest unacknowledged heartbeat.
  *
  * <p>Thread: any.
  */

@@ -26,11 +26,11 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Snapshots on their way: read from the ordered store to a peer, and from a peer through a verified
- * file into the ordered store.
+ * Streams snapshots from the ordered store to a peer, and installs received snapshots from a
+ * verified file into the ordered store.
  *
  * <pre>
- *  content: records to the end, big endian
+ *  content: a sequence of records, big endian
  *  0       1            5      5+n          9+n
  *  +-------+------------+------+------------+--------
  *  | space | key length | key… | value len. | value…
@@ -200,7 +200,8 @@ public final class SnapshotTransfer {
         private static Bytes bytes(DataInputStream in) throws IOException {
             int length = in.readInt();
             if (length < 0 || length > VALUE_BYTES_MAX) {
-                throw new IOException("snapshot holds a record of " + length + " bytes");
+                throw new IOException(
+                        "snapshot has a record with an invalid length of " + length + " bytes");
             }
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
@@ -215,7 +216,7 @@ public final class SnapshotTransfer {
                     return space;
                 }
             }
-            throw new IOException("snapshot holds a record of space " + id);
+            throw new IOException("snapshot has a record in unknown space " + id);
         }
     }
 }

@@ -5,31 +5,32 @@ import org.pdtoolkit.kv.mvcc.IndexSize;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * What the replicated store takes of the heap, estimated from what it holds: the index of its keys,
- * and with some backends the pairs themselves. A heap says how full it is only after it has been
- * cleaned up, which may be too late.
+ * Estimates the heap usage of the replicated store: the key index and, with some backends, the
+ * pairs. The JVM's own figure is only accurate after a garbage collection, which may be too late.
  *
- * <p>Each key counts with the deletion that it may still get, so that a full store can be emptied.
+ * <p>The estimate reserves room for deleting each key, so that a full store can still be emptied.
  *
  * <p>Thread: any.
  */
 final class StoreMemory {
-    /** Objects of a 64-bit JVM with compressed references: a key in the index, */
+    /**
+     * Heap size of a key in the index. All sizes assume a 64-bit JVM with compressed references.
+     */
     private static final int KEY_BYTES = 96;
 
-    /** a version of a key, */
+    /** Heap size of one version of a key. */
     private static final int VERSION_BYTES = 72;
 
-    /** what a pair takes in the heap beside its bytes on disk, */
+    /** Heap overhead of a pair, in addition to its size on disk. */
     private static final int PAIR_BYTES = 96;
 
-    /** a deletion, together with what it takes while one request deletes everything, */
+    /** Heap size of a deletion, including temporary objects when one request deletes all keys. */
     private static final int DELETION_BYTES = 512;
 
-    /** a lease. */
+    /** Heap size of a lease. */
     private static final int LEASE_BYTES = 400;
 
-    /** Of the pairs by which a size on disk is compared with the heap. */
+    /** Key size of the typical pair that is used to convert between disk size and heap size. */
     private static final int TYPICAL_KEY_BYTES = 32;
 
     private static final int TYPICAL_PAIR_BYTES = 2_048;
@@ -49,12 +50,14 @@ final class StoreMemory {
                 + (long) LEASE_BYTES * machine.leases().count();
     }
 
-    /** Size on disk at which a store of pairs of {@link #TYPICAL_PAIR_BYTES} fills the heap. */
+    /**
+     * Returns the size on disk at which pairs of {@link #TYPICAL_PAIR_BYTES} fill the given heap.
+     */
     long diskBytes(long heapBytes) {
         return heapBytes / typicalPairBytes() * TYPICAL_PAIR_BYTES;
     }
 
-    /** What such a store of that size on disk takes of the heap. */
+    /** Returns the heap usage of a store of typical pairs with the given size on disk. */
     long heapBytes(long diskBytes) {
         return diskBytes / TYPICAL_PAIR_BYTES * typicalPairBytes();
     }

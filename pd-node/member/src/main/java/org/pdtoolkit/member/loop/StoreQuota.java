@@ -16,12 +16,12 @@ import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * Keeps the store of this member below its quota, and below what the heap holds: refuses requests
- * that would fill it, raises the NOSPACE alarm through the log, and takes it back once there is
- * space again. An alarm set by hand is left alone.
+ * Keeps this member's store within its disk quota and its heap limit. Rejects requests that would
+ * exceed either, raises the NOSPACE alarm through the log, and clears the alarm when there is space
+ * again. A manually set alarm is never cleared automatically.
  *
- * <p>What counts is live data: what a compaction leaves behind is the backend's to clean up, and
- * within bounds of the live data.
+ * <p>Only live data counts. The backend reclaims compacted data and keeps its size bounded relative
+ * to the live data.
  *
  * <p>Thread: any.
  */
@@ -30,10 +30,10 @@ public final class StoreQuota {
     private static final String LARGER_HEAP =
             "delete and compact, or restart with a larger heap: PD_NODE_JAVA_OPTS='-Xmx...'";
 
-    /** A default quota below this is worth a word at the start. */
+    /** A default quota below this size causes a warning at startup. */
     private static final long SMALL_STORE_BYTES = 16L << 20;
 
-    /** Below this part of the quota the alarm ends: well below, so that it does not flap. */
+    /** The alarm is cleared below this percentage of the quota. The margin prevents flapping. */
     private static final int CLEAR_PERCENT = 90;
 
     /** Percentage of the quota up to which PD may still update existing records. */
@@ -51,10 +51,10 @@ public final class StoreQuota {
     private final long quotaBytes;
     private final long heapBytes;
 
-    /** Compaction after which the store was last made smaller. */
+    /** The compact revision after which the store was last defragmented. */
     private final AtomicLong reclaimed = new AtomicLong();
 
-    /** Whether a change of the alarm is on its way through the log. */
+    /** Whether a proposal to raise or clear the alarm is in flight. */
     private final AtomicBoolean changing = new AtomicBoolean();
 
     public StoreQuota(
@@ -82,29 +82,31 @@ public final class StoreQuota {
                     heapFor(bounds, quotaBytes));
         } else if (!bounds.chosen() && quotaBytes < SMALL_STORE_BYTES) {
             LOG.warn(
-                    "the heap is small: writes are refused when the store has {} bytes; for {} set"
-                            + " {}",
+                    "the heap is small: writes are refused once the store reaches {}"
+                            + " bytes; to allow {} bytes, set {}",
                     quotaBytes,
                     SMALL_STORE_BYTES,
                     heapFor(bounds, SMALL_STORE_BYTES));
         }
     }
 
-    /** The setting with which a store of that size fits. */
+    /** Returns the JVM options that provide enough heap for a store of the given size. */
     private String heapFor(StoreBounds bounds, long diskBytes) {
         long mib = (bounds.wholeHeapBytes(memory.heapBytes(diskBytes)) >> 20) + 1;
         return "PD_NODE_JAVA_OPTS='-Xmx" + mib + "m -XX:+UseG1GC'";
     }
 
-    /** Size on disk at which writes are refused, if the heap is not full before. */
+    /**
+     * Returns the size on disk at which writes are rejected. The heap limit may be reached first.
+     */
     public long quotaBytes() {
         return quotaBytes;
     }
 
     /**
-     * Refuses what does not fit.
+     * Rejects a request that would exceed the quota.
      *
-     * @param cost bytes; nothing is refused that takes none
+     * @param cost size in bytes; a cost of 0 is always accepted
      * @throws KvException NO_SPACE
      */
     void require(long cost) {
@@ -145,7 +147,7 @@ public final class StoreQuota {
         return machine.alarms().stream().anyMatch(set -> set.type() == Alarm.Type.NOSPACE);
     }
 
-    /** Looks at what the applied entries have made of the store. To be called now and then. */
+    /** Raises or clears the alarm according to the current usage. Call periodically. */
     public void check() {
         if (isAbove(100, 0)) {
             raise();
@@ -158,8 +160,8 @@ public final class StoreQuota {
     }
 
     /**
-     * Backends take their time to notice what a compaction has set free, and none has any when
-     * writes are refused.
+     * Defragments after a compaction. Backends reclaim space gradually as writes arrive, so they
+     * make no progress while writes are rejected.
      */
     private void reclaim() {
         long before = reclaimed.get();
@@ -170,14 +172,19 @@ public final class StoreQuota {
                     .whenComplete(
                             (done, failure) -> {
                                 if (failure != null) {
-                                    LOG.warn("the store is not made smaller yet: {}", failure);
+                                    LOG.warn(
+                                            "defragmentation failed and will be retried: {}",
+                                            failure);
                                     reclaimed.set(before);
                                 }
                             });
         }
     }
 
-    /** Whether {@code more} bytes would take the store to that part of one of its bounds. */
+    /**
+     * Returns whether {@code more} bytes would reach this percentage of the quota or the heap
+     * limit.
+     */
     private boolean isAbove(int percent, long more) {
         return store.usage().liveBytes() + more >= quotaBytes / 100 * percent
                 || memory.usedBytes() + more >= heapBytes / 100 * percent;

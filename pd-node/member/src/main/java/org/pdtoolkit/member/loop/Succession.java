@@ -10,20 +10,19 @@ import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 
 /**
- * Lets this voter replace a leader whose process is gone as soon as the fence allows it (ADR 0002),
- * without waiting for a whole election timeout.
+ * Fast failover: when the leader's process has exited, this voter campaigns as soon as its {@link
+ * VoterPromise} expires instead of waiting for a full election timeout (ADR 0002).
  *
- * <p>What tells is that the stream to the leader has ended and it takes no new one. That is a hint,
- * not a proof: a firewall can do the same to a leader that is well. So it shortens the patience of
- * this voter only. No member votes before the promise to the leader is over, and a leader that a
- * quorum hears keeps its place.
+ * <p>The signal is that the connection to the leader is closed and cannot be reopened. A firewall
+ * can cause the same with a healthy leader, so the signal only shortens this voter's own timeout.
+ * No member votes before its promise expires, so a leader that reaches a quorum stays in place.
  *
  * <p>Thread: consensus.
  */
 public final class Succession {
     private static final Logger LOG = LogManager.getLogger(Succession.class);
 
-    /** Between one voter's turn and the next one's: enough to win, if it can win. */
+    /** Ticks between the campaigns of successive voters, long enough for one election to finish. */
     public static final int TURN_TICKS = 3;
 
     private static final long NONE = -1;
@@ -36,13 +35,13 @@ public final class Succession {
     private final Runnable wake;
     private final long tickNanos;
 
-    /** When it is this voter's turn, if {@link #turnTerm} is still the term. */
+    /** When this voter may campaign. Only valid while {@link #turnTerm} is the current term. */
     private long turnNanos;
 
     private long turnTerm = NONE;
 
     /**
-     * @param wake has {@link ConsensusLoop} call {@link #poll} soon. Thread: any
+     * @param wake asks {@link ConsensusLoop} to call {@link #poll} soon; may run on any thread
      */
     Succession(
             NodeContext context,
@@ -58,7 +57,9 @@ public final class Succession {
         this.tickNanos = context.options().tickMillis() * NANOS_PER_MILLI;
     }
 
-    /** A request for a vote gets its answer, whatever the core still thinks of its leader. */
+    /**
+     * Makes the core forget its leader before a vote request, so that the request is not ignored.
+     */
     void prepare(Message message) {
         boolean asksForVote =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
@@ -66,9 +67,9 @@ public final class Succession {
                 && !message.isTransferCampaign()
                 && raft.role() == Role.FOLLOWER
                 && raft.leader() != 0) {
-            // The core would keep to its leader for another while; the promise is what counts. A
-            // member that asks may not win, with an older log for example: then this voter has its
-            // turn.
+            // The promise has expired, so override the core's longer leader lease. Also schedule
+            // this voter's own campaign, in case the candidate cannot win, for example with a stale
+            // log.
             takeTurn();
             raft.forgetLeader();
         }
@@ -80,10 +81,10 @@ public final class Succession {
     }
 
     /**
-     * Campaigns if it is this voter's turn. Called at each tick, and in between when something is
-     * due there.
+     * Campaigns if it is this voter's turn. Called on every tick, and between ticks when a deadline
+     * falls there.
      *
-     * @return requests for votes that may be answered now
+     * @return the deferred vote requests that may be processed now
      */
     List<Message> poll() {
         long now = context.now();
@@ -91,7 +92,9 @@ public final class Succession {
         if (due.isEmpty() && isCalled()) {
             if (now >= turnNanos && promise.isOver(now)) {
                 turnTerm = NONE;
-                LOG.info("campaigns, the leader is gone: silent={}ms", promise.silentMillis(now));
+                LOG.info(
+                        "starting an election because the leader is unreachable: silent={}ms",
+                        promise.silentMillis(now));
                 raft.forgetLeader();
                 raft.campaign();
             } else {
@@ -104,7 +107,7 @@ public final class Succession {
         return due;
     }
 
-    /** Whether this voter has a turn. It has none any more once there is another term. */
+    /** Returns whether this voter has a campaign scheduled. A new term cancels the campaign. */
     private boolean isCalled() {
         if (raft.role() != Role.FOLLOWER || !raft.isPromotable()) {
             return false;
@@ -116,7 +119,7 @@ public final class Succession {
         return turnTerm == raft.term();
     }
 
-    /** Later than the next tick, that one will see to it. */
+    /** Schedules a wake-up at {@code nanos}, unless the next tick comes first. */
     private void wakeAt(long nanos, long now) {
         long pause = nanos - now;
         if (pause > 0 && pause < tickNanos) {

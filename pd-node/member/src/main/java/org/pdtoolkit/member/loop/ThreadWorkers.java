@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** A thread for each worker, and one for the timer. */
+/** Runs each worker on its own thread, and timer tasks on one shared thread. */
 final class ThreadWorkers implements Workers {
     private static final Logger LOG = LogManager.getLogger(ThreadWorkers.class);
     private static final int STOP_SECONDS = 5;
@@ -39,7 +39,7 @@ final class ThreadWorkers implements Workers {
 
     @Override
     public void every(int millis, Runnable task) {
-        // With fixed delay: late ticks are lost, not made up for in a burst.
+        // Use a fixed delay, so that missed ticks are skipped instead of running in a burst.
         timer.scheduleWithFixedDelay(guarded(task), millis, millis, TimeUnit.MILLISECONDS);
     }
 
@@ -48,7 +48,7 @@ final class ThreadWorkers implements Workers {
         try {
             timer.schedule(guarded(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("too late for a timer task: the node stops");
+            LOG.debug("timer task rejected: the node is stopping");
         }
     }
 

@@ -3,22 +3,22 @@ package org.pdtoolkit.member.loop;
 import java.util.function.LongConsumer;
 
 /**
- * How long the disk and the other members take. A member keeps no figures: it tells its listeners.
+ * Disk and peer latencies. The member only reports them to listeners and keeps no metrics itself.
  *
- * @param logWrites of the log, each with its fsync
- * @param commits of the ordered store, which are not forced
- * @param roundTrips from a heartbeat to its answer
+ * @param logWrites log appends, including the fsync
+ * @param commits commits of the ordered store, which are not synced
+ * @param roundTrips the time from a heartbeat to its response
  */
 public record Timings(Timing logWrites, Timing commits, Timing roundTrips) {
     public Timings() {
         this(new Timing(), new Timing(), new Timing());
     }
 
-    /** The durations of one kind of work. Thread: any. */
+    /** Reports the durations of one kind of operation. Thread: any. */
     public static final class Timing {
         private volatile LongConsumer listener = nanos -> {};
 
-        /** Sets the receiver of each duration, in nanoseconds. It must not block. */
+        /** Sets the listener for each duration in nanoseconds. The listener must not block. */
         public void reportTo(LongConsumer receiver) {
             listener = receiver;
         }

@@ -7,14 +7,14 @@ import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /**
- * What a voter owes the leader it follows: no vote for anybody else for a while after it heard from
- * it. The fence of the PD leader rests on this promise (ADR 0002).
+ * A voter's promise not to vote for another member for a fixed time after it last heard from its
+ * leader. The PD leader's fence relies on this promise (ADR 0002).
  *
- * <p>The core's own stickiness is not enough: it ends when the voter forgets who leads, by a
- * restart or by any message of a higher term, and it counts ticks, not time.
+ * <p>The core's own leader lease is not enough: it counts ticks instead of time, and it ends after
+ * a restart or any message with a higher term.
  *
- * <p>A request that comes too early is kept, not lost: it is answered when the promise ends. Else a
- * candidate that was a little faster would have to wait for a whole election timeout.
+ * <p>A vote request that arrives early is deferred until the promise expires. If it were dropped, a
+ * slightly early candidate would have to wait for another election timeout.
  *
  * <p>Thread: consensus.
  */
@@ -22,7 +22,7 @@ public final class VoterPromise {
     private final long timeoutNanos;
     private final int timeoutTicks;
 
-    /** The latest withheld request of each member, in the order of arrival. */
+    /** The latest deferred vote request of each member, in arrival order. */
     private final Map<Long, Message> withheld = new LinkedHashMap<>();
 
     private long heardNanos;
@@ -31,8 +31,8 @@ public final class VoterPromise {
 
     /**
      * @param timeoutNanos how long the promise lasts
-     * @param timeoutTicks ticks that this voter must have counted meanwhile: one that was stalled
-     *     has time behind it in which it could not have heard its leader
+     * @param timeoutTicks ticks that must also pass, because a stalled voter could not have
+     *     received heartbeats during the stall
      */
     public VoterPromise(long timeoutNanos, int timeoutTicks) {
         this.timeoutNanos = timeoutNanos;
@@ -40,8 +40,8 @@ public final class VoterPromise {
     }
 
     /**
-     * Starts the promise. Also for a start of the process: a restarted voter may have answered a
-     * heartbeat just before it died.
+     * Starts or renews the promise. Also called after a restart, because the previous process may
+     * have acknowledged a heartbeat just before it exited.
      */
     public void heard(long nowNanos) {
         heard = true;
@@ -51,16 +51,16 @@ public final class VoterPromise {
     }
 
     /**
-     * Counts a tick of the core; call it after the core's own.
+     * Counts a tick. Call after ticking the core.
      *
-     * @return as {@link #due}
+     * @return the same as {@link #due}
      */
     List<Message> tick(long nowNanos) {
         ticks++;
         return due(nowNanos);
     }
 
-    /** Requests that were withheld and may be answered now. */
+    /** Removes and returns the deferred requests if the promise has expired. */
     List<Message> due(long nowNanos) {
         if (withheld.isEmpty() || !isOver(nowNanos)) {
             return List.of();
@@ -74,7 +74,7 @@ public final class VoterPromise {
         return !withheld.isEmpty();
     }
 
-    /** When it ends, as far as time goes. */
+    /** Returns when the promise expires, ignoring the tick count. */
     long endNanos() {
         return heardNanos + timeoutNanos;
     }
@@ -87,7 +87,7 @@ public final class VoterPromise {
         return !heard || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
     }
 
-    /** Whether a message shows that its sender leads the term that this voter is in. */
+    /** Returns whether the message comes from the leader of this voter's current term. */
     static boolean fromLeader(Message message, long leader, long term) {
         return message.from() == leader
                 && message.term() == term
@@ -97,8 +97,8 @@ public final class VoterPromise {
     }
 
     /**
-     * Whether the core may see {@code message} now; only requests for a vote are ever withheld, and
-     * then kept for {@link #tick}.
+     * Returns whether {@code message} may be passed to the core now. Otherwise the message is a
+     * vote request, and is deferred until {@link #due} returns it.
      */
     boolean admits(Message message, long nowNanos) {
         boolean asksForVote =

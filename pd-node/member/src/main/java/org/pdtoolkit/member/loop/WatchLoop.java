@@ -3,7 +3,7 @@ package org.pdtoolkit.member.loop;
 import java.util.concurrent.Semaphore;
 import org.pdtoolkit.kv.watch.WatchHub;
 
-/** The watch thread: delivers what the watches wait for, and so calls all their listeners. */
+/** The watch thread, which delivers events and calls all watch listeners. */
 public final class WatchLoop implements Worker {
     private final NodeContext context;
     private final WatchHub watches;
@@ -28,7 +28,7 @@ public final class WatchLoop implements Worker {
                 news.acquire();
                 news.drainPermits();
                 while (running && watches.work()) {
-                    // the next step
+                    // Repeat until no work is left.
                 }
             }
         } catch (InterruptedException e) {

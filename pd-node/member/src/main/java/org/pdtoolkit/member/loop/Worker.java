@@ -1,17 +1,17 @@
 package org.pdtoolkit.member.loop;
 
 /**
- * One of the node's loops. In production it runs on a thread of its own; a simulation takes its
- * turns one by one.
+ * One of the node's event loops. In production it runs on its own thread. A simulation calls {@link
+ * #turn} instead.
  */
 public interface Worker extends Runnable {
-    /** Takes turns until stopped, waiting for work in between; reports what makes it end. */
+    /** Runs the loop until it is stopped, and reports a fatal error that ends it. */
     @Override
     void run();
 
-    /** Whether a {@link #turn} would find something to do. Thread: any. */
+    /** Returns whether {@link #turn} has work to do. Thread: any. */
     boolean hasWork();
 
-    /** Does what waits now, without waiting for more. Thread: the one of this worker. */
+    /** Runs one iteration without waiting for more work. Thread: this worker's. */
     void turn();
 }

@@ -2,24 +2,24 @@ package org.pdtoolkit.member.loop;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What runs a node's loops and timer tasks: threads, or the events of a simulation. */
+/** Runs a node's loops and timer tasks, on threads or as simulation events. */
 public interface Workers {
     /**
-     * Lets {@code worker} work from now on.
+     * Starts {@code worker}.
      *
-     * @return waits a bounded time for the end of a worker that was told to stop
+     * @return a task that waits, with a timeout, for the stopped worker to exit
      */
     Runnable start(String name, Worker worker);
 
-    /** Runs {@code task} again and again, with this pause between two runs, never two at once. */
+    /** Runs {@code task} repeatedly with a fixed delay. Runs never overlap. */
     void every(int millis, Runnable task);
 
-    /** Runs {@code task} once, after that time. */
+    /** Runs {@code task} once after the given delay. */
     void after(int millis, Runnable task);
 
-    /** Starts no timer task any more. */
+    /** Stops starting timer tasks. */
     void stopTimer();
 
-    /** Waits for what another worker completes. Thread: a worker. */
+    /** Waits for a future that another worker completes. Thread: a worker. */
     void await(CompletableFuture<?> done);
 }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * First frame of a connection: who calls whom, and why.
+ * The first frame of a connection, which identifies both members and the stream type.
  *
  * @param promiseMillis see {@link PeerHandler#promiseMillis}
- * @param urls where the caller can be reached, for a member that has not heard of it yet
+ * @param urls the caller's peer URLs, in case the receiver does not know the caller yet
  */
 record Hello(
         PeerFrame.Stream stream,
@@ -47,7 +47,8 @@ record Hello(
 
     static Hello decode(ByteBuf in) {
         if (in.readableBytes() < FIXED_BYTES) {
-            throw new IllegalArgumentException("HELLO of " + in.readableBytes() + " bytes");
+            throw new IllegalArgumentException(
+                    "truncated HELLO of " + in.readableBytes() + " bytes");
         }
         PeerFrame.Stream stream = PeerFrame.Stream.of(in.readUnsignedByte());
         Hello hello =
@@ -60,10 +61,11 @@ record Hello(
                         in.readInt(),
                         urls(in));
         if (hello.promiseMillis() < 0) {
-            throw new IllegalArgumentException("promise of " + hello.promiseMillis() + " ms");
+            throw new IllegalArgumentException(
+                    "HELLO has a negative promise of " + hello.promiseMillis() + " ms");
         }
         if (in.isReadable()) {
-            throw new IllegalArgumentException("HELLO goes on behind its end");
+            throw new IllegalArgumentException("HELLO has trailing bytes");
         }
         return hello;
     }
@@ -74,7 +76,7 @@ record Hello(
         for (int i = 0; i < count; i++) {
             if (in.readableBytes() < Short.BYTES
                     || in.readableBytes() < Short.BYTES + in.getUnsignedShort(in.readerIndex())) {
-                throw new IllegalArgumentException("HELLO ends within its URLs");
+                throw new IllegalArgumentException("HELLO has a truncated URL list");
             }
             urls.add(
                     in.readCharSequence(in.readUnsignedShort(), StandardCharsets.UTF_8).toString());

@@ -9,24 +9,26 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection on which nothing comes, and sees to it that something does while both sides
- * live. TCP alone would take a quarter of an hour to notice a machine that lost its power.
+ * Closes a connection that receives nothing, and sends keep-alive frames while it is idle. TCP
+ * alone takes about 15 minutes to detect a machine that lost power.
  *
- * <p>It counts bytes, not frames, so that a long frame on a slow line is no silence. First in its
- * pipeline: TLS would wait for the other side to say goodbye.
+ * <p>Watches bytes instead of frames, so that a large frame on a slow link does not time out. Must
+ * be first in the pipeline, because closing through TLS would wait for the peer.
  *
  * <p>Thread: the connection's event loop.
  */
 final class KeepAlive extends IdleStateHandler {
-    /** Frames that may get lost or come late before the other side takes it for silence. */
+    /**
+     * Keep-alive frames per read timeout, so that a few late frames do not close the connection.
+     */
     private static final int FRAMES_PER_SILENCE = 4;
 
-    /** Nothing came for too long. */
+    /** Signals that nothing was received within the timeout. */
     static final class SilenceException extends IOException {
         private static final long serialVersionUID = 1L;
 
         SilenceException(long millis) {
-            super("nothing heard for " + millis + " ms");
+            super("nothing received for " + millis + " ms");
         }
     }
 
@@ -38,7 +40,7 @@ final class KeepAlive extends IdleStateHandler {
         this.silenceMillis = silenceMillis;
     }
 
-    /** From now on the other side hears something too, however little there is to say. */
+    /** Enables sending keep-alive frames while the connection is idle. */
     KeepAlive speak() {
         speaking = true;
         return this;
@@ -54,7 +56,7 @@ final class KeepAlive extends IdleStateHandler {
         }
     }
 
-    /** Says now that this side lives. */
+    /** Sends a keep-alive frame now. */
     static void say(ChannelHandlerContext context) {
         context.channel()
                 .writeAndFlush(PeerFrame.empty(context.alloc(), PeerFrame.Type.ALIVE))

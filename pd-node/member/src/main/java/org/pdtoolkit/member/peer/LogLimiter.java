@@ -4,9 +4,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Lets one line of each kind through per interval, so that a flood of errors is no flood of lines.
- */
+/** Rate-limits log messages to one of each kind per interval. */
 final class LogLimiter {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int KINDS_MAX = 1024;

@@ -12,7 +12,7 @@ import org.pdtoolkit.raft.MessageType;
 import org.pdtoolkit.raft.Snapshot;
 
 /**
- * Bytes of a Raft message between members, big endian.
+ * Encodes Raft messages for the peer protocol, big endian.
  *
  * <pre>
  *  0      1       2      10     18     26       34     42      50          58
@@ -24,8 +24,8 @@ import org.pdtoolkit.raft.Snapshot;
  *  snapshot: index (8) term (8) length (4) configuration; the content has its own stream
  * </pre>
  *
- * <p>Flags: 1 reject, 2 snapshot follows. A frame's length bounds every count in it before anything
- * is allocated.
+ * <p>Flags: 1 reject, 2 snapshot follows. Every count is checked against the frame length before
+ * anything is allocated.
  */
 final class MessageCodec {
     private static final int FLAG_REJECT = 1;
@@ -55,9 +55,9 @@ final class MessageCodec {
     }
 
     /**
-     * Reads one message that fills {@code in}.
+     * Decodes one message, which must fill {@code in}.
      *
-     * @throws IllegalArgumentException saying what is wrong with it
+     * @throws IllegalArgumentException if the message is malformed
      */
     static Message decode(ByteBuf in) {
         try {
@@ -76,11 +76,12 @@ final class MessageCodec {
                 m.snapshot(new Snapshot(index, term, ConfStateCodec.decode(members), new byte[0]));
             }
             if (in.isReadable()) {
-                throw new IllegalArgumentException(in.readableBytes() + " bytes after the message");
+                throw new IllegalArgumentException(
+                        in.readableBytes() + " trailing bytes after the message");
             }
             return m.build();
         } catch (IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("message is cut short", e);
+            throw new IllegalArgumentException("message is truncated", e);
         }
     }
 
@@ -88,7 +89,7 @@ final class MessageCodec {
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / ENTRY_BYTES_MIN) {
             throw new IllegalArgumentException(
-                    count + " entries in " + in.readableBytes() + " bytes");
+                    count + " entries do not fit in " + in.readableBytes() + " bytes");
         }
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -96,7 +97,7 @@ final class MessageCodec {
             long index = in.readLong();
             int type = in.readUnsignedByte();
             if (type >= ENTRY_TYPES.length) {
-                throw new IllegalArgumentException("entry type " + type);
+                throw new IllegalArgumentException("unknown entry type " + type);
             }
             entries.add(new Entry(term, index, ENTRY_TYPES[type], bytes(in, "entry")));
         }
@@ -107,7 +108,11 @@ final class MessageCodec {
         int length = in.readInt();
         if (length < 0 || length > in.readableBytes()) {
             throw new IllegalArgumentException(
-                    what + " of " + length + " bytes in " + in.readableBytes());
+                    what
+                            + " of "
+                            + length
+                            + " bytes does not fit in the remaining "
+                            + in.readableBytes());
         }
         byte[] bytes = new byte[length];
         in.readBytes(bytes);

@@ -20,18 +20,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the addresses of peers' host names anew for each connection, and away from the event loop:
- * a name server that does not answer must hold up nobody's heartbeats. Where it was out of reach
- * together with the peer, its answer may come long after the peer is back; then the address that
- * was right before is tried.
+ * Resolves a peer's host name for every connection attempt, off the event loop, so that an
+ * unresponsive DNS server cannot delay heartbeats. If the DNS server was unreachable together with
+ * the peer, a lookup may finish long after the peer is back. A slow lookup therefore falls back to
+ * the last known address.
  *
- * <p>Thread: safe; a thread for each name under way.
+ * <p>Thread-safe. Uses one thread per pending lookup.
  */
 final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
-    /** An answer that takes longer is not waited for when an address is known. */
+    /** How long to wait for a lookup before using the last known address. */
     private static final int PATIENCE_MILLIS = 500;
 
-    /** Blocks; the machine's resolver and its cache, except in tests. */
+    /** A blocking resolver. Outside tests, this is the system resolver with its cache. */
     interface Names {
         InetAddress address(String host) throws UnknownHostException;
     }
@@ -57,7 +57,7 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         super.close();
     }
 
-    /** The answer to come, for all who ask meanwhile. */
+    /** Starts a lookup, or returns the pending lookup for the same host. */
     private CompletableFuture<InetAddress> lookUp(String host) {
         CompletableFuture<InetAddress> mine = new CompletableFuture<>();
         CompletableFuture<InetAddress> earlier = underWay.putIfAbsent(host, mine);
@@ -83,7 +83,7 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         }
         underWay.remove(host);
         if (threads.isShutdown()) {
-            return; // the loop that would hear of it may have ended
+            return; // the listener's event loop may have shut down
         }
         if (failure == null) {
             answer.complete(found);
@@ -120,7 +120,8 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
 
         @Override
         protected void doResolveAll(String host, Promise<List<InetAddress>> promise) {
-            throw new UnsupportedOperationException("one address is dialled at a time");
+            throw new UnsupportedOperationException(
+                    "resolving all addresses of a host is not supported");
         }
     }
 }

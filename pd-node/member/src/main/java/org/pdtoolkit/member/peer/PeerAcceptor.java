@@ -15,14 +15,14 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** The called side of one peer connection: checks the caller, then passes its messages on. */
+/** The server side of a peer connection. Validates the caller, then forwards its messages. */
 final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
-    /** Event: members have changed, so a caller that was welcome may not be any more. */
+    /** Event fired after a membership change, to check whether the caller has been removed. */
     static final Object JUDGE = new Object();
 
     private static final Logger LOG = LogManager.getLogger(PeerAcceptor.class);
 
-    /** A snapshot stream on which nothing comes for so long would keep the next one out. */
+    /** Read timeout of a snapshot stream. A stalled stream would block the next snapshot. */
     private static final int SNAPSHOT_SILENCE_SECONDS = 30;
 
     private final PeerIdentity self;
@@ -33,14 +33,14 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final Consumer<Hello> strangers;
     private Hello hello;
 
-    /** The caller keeps its stream alive and expects the same; earlier versions did not. */
+    /** Whether the caller sends and expects keep-alive frames. Earlier versions do not. */
     private boolean keptAlive;
 
-    /** Closing has begun: what was read with the offending frame no longer counts. */
+    /** Whether the connection is closing. Frames that were already read are then ignored. */
     private boolean ended;
 
     /**
-     * @param strangers told of a caller that is of this cluster but not on this member's list
+     * @param strangers called for a caller from this cluster that is not in the local member list
      */
     PeerAcceptor(
             PeerIdentity self,
@@ -60,7 +60,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        // Counted from the connection, not from the last byte: a trickle is no handshake either.
+        // The timeout starts at accept and is not reset by reads, so a slow sender cannot extend
+        // it.
         var deadline =
                 context.executor()
                         .schedule(
@@ -72,7 +73,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        // HTTP has taken over, with a deadline of its own.
+        // The HTTP handler has taken over and has its own timeout.
         ended = true;
     }
 
@@ -128,7 +129,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         }
         hello = caller;
         if (!handler.isMember(caller.from()) && caller.stream() != PeerFrame.Stream.PROBE) {
-            // The cluster may have moved on while this member was away, and this may be its leader.
+            // The membership may have changed while this member was down. The caller may even be
+            // the leader.
             strangers.accept(caller);
         }
         handler.onPromise(caller.from(), caller.promiseMillis());
@@ -197,14 +199,16 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     private void receive(PeerFrame frame) {
         if (frame.type() != PeerFrame.Type.MESSAGE) {
-            throw new IllegalArgumentException("a " + frame.type() + " frame on a message stream");
+            throw new IllegalArgumentException(
+                    "a " + frame.type() + " frame is not allowed on a message stream");
         }
         Message message = MessageCodec.decode(frame.payload());
         if (message.type() == MessageType.SNAP) {
-            throw new IllegalArgumentException("a snapshot outside of a snapshot stream");
+            throw new IllegalArgumentException("SNAP message outside a snapshot stream");
         }
         if (message.to() != self.memberId() || message.from() != hello.from()) {
-            // A forwarded read or transfer keeps its first sender; everything else is the caller's.
+            // Forwarded reads, transfers and proposals keep their original sender. All other
+            // messages must come from the caller.
             boolean forwarded =
                     message.to() == self.memberId()
                             && handler.isMember(message.from())
@@ -213,7 +217,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                                     || message.type() == MessageType.PROP);
             if (!forwarded) {
                 throw new IllegalArgumentException(
-                        "a message from "
+                        "unexpected message from "
                                 + handler.nameOf(message.from())
                                 + " to "
                                 + handler.nameOf(message.to())

@@ -22,10 +22,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
 
-/**
- * A blocking connection of the peer protocol, for what happens seldom and may wait: probes and
- * snapshots.
- */
+/** A blocking peer connection, used for probes and snapshots. */
 final class PeerCall implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(PeerCall.class);
     private static final ByteBufAllocator ALLOCATOR = UnpooledByteBufAllocator.DEFAULT;
@@ -35,7 +32,7 @@ final class PeerCall implements AutoCloseable {
     private final DataInputStream in;
     private final OutputStream out;
 
-    /** Since when a write has been under way, 0 for none: Java bounds reads only. */
+    /** When the current write started, or 0. Java sockets have no write timeout. */
     private volatile long writingSinceNanos;
 
     private PeerCall(Socket socket, Socket plain) throws IOException {
@@ -46,10 +43,10 @@ final class PeerCall implements AutoCloseable {
                 new BufferedOutputStream(new DataOutputStream(socket.getOutputStream()), 1 << 16);
     }
 
-    /** Answer to a HELLO. */
+    /** The response to a HELLO. */
     record Welcome(boolean published) {}
 
-    /** Connects within {@code timeoutMillis}; every later read is bound by the same time. */
+    /** Connects within {@code timeoutMillis}, which is also the timeout of every later read. */
     static PeerCall connect(URI url, SSLSocketFactory tls, int timeoutMillis) throws IOException {
         MemberUrl place = MemberUrl.of(url.toString());
         Socket plain = new Socket();
@@ -71,7 +68,7 @@ final class PeerCall implements AutoCloseable {
         }
     }
 
-    /** Java's sockets take any certificate of a known authority, whatever name it is for. */
+    /** Enables host name verification, which Java's TLS sockets skip by default. */
     private static SSLSocket secure(SSLSocket socket) {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -124,25 +121,25 @@ final class PeerCall implements AutoCloseable {
         }
     }
 
-    /** Whether a write has been waiting for that long for the other side to read. Thread: any. */
+    /** Returns whether a write has been blocked for longer than {@code nanosMax}. Thread: any. */
     boolean isStalled(long nowNanos, long nanosMax) {
         long since = writingSinceNanos;
         return since != 0 && nowNanos - since > nanosMax;
     }
 
-    /** Ends a call from another thread; whatever it is doing fails. */
+    /** Closes the connection from another thread, which fails any blocked read or write. */
     void abort() {
         try {
-            // Not the TLS socket: it would wait for the blocked write to say goodbye behind it.
+            // Close the plain socket. Closing the TLS socket would wait for the blocked write.
             plain.close();
         } catch (IOException e) {
-            LOG.debug("socket does not close: {}", e.toString());
+            LOG.debug("failed to close the socket: {}", e.toString());
         }
     }
 
     private static int first(ByteBuf payload) throws IOException {
         if (!payload.isReadable()) {
-            throw new IOException("an empty answer");
+            throw new IOException("the peer sent an empty response");
         }
         return payload.readUnsignedByte();
     }
@@ -152,11 +149,12 @@ final class PeerCall implements AutoCloseable {
         PeerFrame.Type type = PeerFrame.Type.of(in.readUnsignedByte());
         int checksum = in.readInt();
         if (length < 0 || length > PeerFrame.PAYLOAD_BYTES_MAX) {
-            throw new IOException("frame of " + Integer.toUnsignedString(length) + " bytes");
+            throw new IOException(
+                    "invalid frame length of " + Integer.toUnsignedString(length) + " bytes");
         }
         byte[] payload = in.readNBytes(length);
         if (payload.length < length) {
-            throw new EOFException("connection ended inside a frame");
+            throw new EOFException("connection closed in the middle of a frame");
         }
         ByteBuf buffer = Unpooled.wrappedBuffer(payload);
         if (PeerFrame.checksum(buffer, 0, length) != checksum) {

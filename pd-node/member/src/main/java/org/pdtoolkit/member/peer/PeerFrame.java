@@ -17,25 +17,25 @@ import java.util.zip.CRC32C;
  *  +--------+------+--------+----------
  *  HELLO     stream (1) cluster (8) incarnation (8) from (8) to (8) promise in ms (4)
  *            count (1) of URLs, each length (2) text (UTF-8)
- *  WELCOME   flags (1): bit 0, the dialler has published itself before; promise in ms (4);
- *            then, of a member that answers ALIVE, one more byte
+ *  WELCOME   flags (1): bit 0, the dialler has published its attributes; promise in ms (4);
+ *            one more byte if the sender supports ALIVE
  *  REFUSED   reason (1) text (UTF-8)
  *  MESSAGE   a Raft message, {@link MessageCodec}
- *  CHUNK     a piece of a snapshot's content        END   nothing; the content is complete
- *  ACCEPTED  nothing; the receiver has the snapshot durable
- *  ALIVE     nothing; keeps a message stream from falling silent, {@link KeepAlive}. The dialler
- *            begins, if it was told that the other side answers
+ *  CHUNK     part of a snapshot's content           END   empty; the content is complete
+ *  ACCEPTED  empty; the receiver has persisted the snapshot
+ *  ALIVE     empty; keep-alive on a message stream, {@link KeepAlive}. The dialler sends the
+ *            first one if WELCOME announced support
  * </pre>
  *
- * @param payload released by the code that takes the frame
+ * @param payload must be released by the consumer of the frame
  */
 record PeerFrame(Type type, ByteBuf payload) {
-    /** Names the protocol and its version; a newer version has another last byte. */
+    /** Identifies the protocol. The last byte is the version. */
     static final byte[] PREFACE = "PDRAFT\0\3".getBytes(StandardCharsets.ISO_8859_1);
 
     static final int HEADER_BYTES = 4 + 1 + 4;
 
-    /** Bound of a payload: an append with the largest request that can be configured (150 MiB). */
+    /** Maximum payload size. Fits an append with the largest configurable request (150 MiB). */
     static final int PAYLOAD_BYTES_MAX = 160 << 20;
 
     enum Type {
@@ -50,31 +50,31 @@ record PeerFrame(Type type, ByteBuf payload) {
 
         private static final Type[] ALL = values();
 
-        /** The type with that number, or {@code null}. */
+        /** Returns the type with the given number, or {@code null}. */
         static Type of(int number) {
             return number < ALL.length ? ALL[number] : null;
         }
     }
 
-    /** What a connection carries. */
+    /** The purpose of a connection. */
     enum Stream {
         CONTROL,
         BULK,
         SNAPSHOT,
-        /** Asks only whether the dialler is known; see the WELCOME flags. */
+        /** Only asks whether the peer knows the dialler. See the WELCOME flags. */
         PROBE;
 
         private static final Stream[] ALL = values();
 
         static Stream of(int number) {
             if (number >= ALL.length) {
-                throw new IllegalArgumentException("stream kind " + number);
+                throw new IllegalArgumentException("unknown stream kind " + number);
             }
             return ALL[number];
         }
     }
 
-    /** Writes a whole frame whose payload {@code body} appends. */
+    /** Encodes a frame whose payload is written by {@code body}. */
     static ByteBuf encode(ByteBufAllocator allocator, Type type, Consumer<ByteBuf> body) {
         ByteBuf out = allocator.buffer(256);
         boolean done = false;

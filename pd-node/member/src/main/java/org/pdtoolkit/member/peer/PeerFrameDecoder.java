@@ -7,33 +7,38 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
 import java.util.List;
 
-/** Cuts a peer connection into checked frames; anything else ends the connection. */
+/**
+ * Splits a peer connection into frames and verifies their checksums. Invalid input closes the
+ * connection.
+ */
 final class PeerFrameDecoder extends ByteToMessageDecoder {
-    /** The first bytes are not the peer protocol's. */
+    /** Signals that a connection does not start with the peer protocol's preface. */
     static final class NotAPeer extends DecoderException {
         private static final long serialVersionUID = 1L;
 
         NotAPeer() {
-            super("the first bytes are not the peer protocol's");
+            super("the connection does not start with the peer protocol's preface");
         }
     }
 
     private boolean prefaceSeen;
 
-    /** A stranger may make this side keep no more than a HELLO. */
+    /**
+     * Limited to the size of a HELLO until the first frame, to bound memory for unknown callers.
+     */
     private int payloadBytesMax;
 
-    /** Takes over when the caller speaks HTTP. */
+    /** Takes over the connection if the caller sends HTTP. */
     private final PeerHttp http;
 
-    /** For the calling side. */
+    /** Creates a decoder for the client side. */
     PeerFrameDecoder() {
         this.prefaceSeen = true;
         this.payloadBytesMax = PeerFrame.PAYLOAD_BYTES_MAX;
         this.http = null;
     }
 
-    /** For the called side, which expects a preface first. */
+    /** Creates a decoder for the server side, which expects the preface first. */
     PeerFrameDecoder(PeerHttp http) {
         this.prefaceSeen = false;
         this.payloadBytesMax = Hello.BYTES_MAX;
@@ -54,7 +59,7 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
             throw new CorruptedFrameException(
                     "frame of "
                             + Integer.toUnsignedString(length)
-                            + " bytes, at most "
+                            + " bytes exceeds the limit of "
                             + payloadBytesMax);
         }
         PeerFrame.Type type = PeerFrame.Type.of(in.getUnsignedByte(start + 4));
@@ -74,7 +79,10 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
         out.add(new PeerFrame(type, in.readRetainedSlice(length)));
     }
 
-    /** Compares as much as has arrived, so that garbage is refused at its first byte. */
+    /**
+     * Compares the bytes received so far, so that invalid input is rejected at the first wrong
+     * byte.
+     */
     private boolean readPreface(ChannelHandlerContext context, ByteBuf in) {
         int have = Math.min(in.readableBytes(), PeerFrame.PREFACE.length);
         for (int i = 0; i < have; i++) {

@@ -7,72 +7,79 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
 
-/** What the transport asks and tells the node. Thread: network; must not block unless said. */
+/**
+ * Callbacks from the transport to the node. They run on the network thread and must not block,
+ * unless noted otherwise.
+ */
 public interface PeerHandler {
-    /** What the peer port answers at {@code /version}. */
+    /** Returns the response body for {@code /version} on the peer port. */
     String versionJson();
 
-    /** A message of a known member addressed to this one. */
+    /** Delivers a Raft message addressed to this member. */
     void onMessage(Message message);
 
-    /** How logs call that member. */
+    /** Returns a member's name for log messages. */
     String nameOf(long member);
 
-    /** Messages to {@code peer} are being lost. */
+    /** Reports that messages to {@code peer} are being dropped. */
     void onUnreachable(long peer);
 
-    /** A snapshot to {@code peer} has arrived, or not. */
+    /** Reports whether a snapshot was delivered to {@code peer}. */
     void onSnapshotSent(long peer, boolean success);
 
-    /** {@code peer} welcomes this member as one that has published itself before. */
+    /** Reports that {@code peer} knows attributes that this member has published. */
     void onKnownTo(long peer);
 
     /**
-     * For how long this member will vote for no other member once it has heard from a leader,
-     * milliseconds on its own clock; its election timeout with a margin.
+     * Returns how long this member withholds its vote after hearing from a leader, in milliseconds
+     * on its own clock. Derived from the election timeout, with a safety margin.
      */
     int promiseMillis();
 
-    /** The same of {@code peer}, told before any message of it. */
+    /** Reports the {@link #promiseMillis} of {@code peer}, before any of its messages. */
     void onPromise(long peer, int millis);
 
     boolean isMember(long id);
 
     /**
-     * Whether that member was removed, never to come back, and is to be told so. A learner tells
-     * nobody, and a voter a little later: it may still be needed.
+     * Returns whether the member was removed and its connections should be rejected. Always false
+     * on a learner. On a voter it becomes true after a grace period, in which the removed member
+     * may still be needed.
      */
     boolean isDismissed(long id);
 
-    /** That member says that this one was removed. */
+    /** Reports that {@code peer} has rejected this member as removed. */
     void onRemoved(long peer);
 
-    /** Where others reach this member: for those who have not heard of it yet. */
+    /** Returns this member's peer URLs, for peers that do not know it yet. */
     List<String> ownUrls();
 
-    /** The list that this member knows, in id order. */
+    /** Returns the local member list in id order. */
     List<Member> members();
 
-    /** Promotes a learner if this member leads; fails as {@code MemberChanges} does. */
+    /**
+     * Promotes a learner if this member is the leader. Fails with the errors of {@code
+     * MemberChanges}.
+     */
     CompletableFuture<List<Member>> promote(long id);
 
-    /** Whether the member of that id has ever published its name and client URLs. */
+    /** Returns whether the member has ever published its name and client URLs. */
     boolean hasPublished(long id);
 
     /**
-     * What tells two clusters with equal member lists apart once both hold data (the PD cluster
-     * id); 0 while unknown.
+     * Returns the PD cluster id, or 0 while unknown. It distinguishes clusters with equal member
+     * lists.
      */
     long incarnation();
 
-    /** Where the content of an arriving snapshot goes. Thread: snapshot; may block. */
+    /** Receives the content of an incoming snapshot. Thread: snapshot; may block. */
     interface SnapshotSink extends AutoCloseable {
         OutputStream stream();
 
-        /** All of it has arrived: make it durable, then hand the message to Raft. */
+        /** Persists the fully received snapshot, then passes its message to Raft. */
         void complete();
 
-        /** Discards it unless complete. */
+        /** Discards the snapshot unless it is complete. */
         @Override
         void close();
     }
@@ -81,10 +88,13 @@ public interface PeerHandler {
 
     /** Content of a snapshot to send. Thread: snapshot; may block. */
     interface SnapshotSource extends AutoCloseable {
-        /** What the content stands for; not older than what Raft asked for. */
+        /**
+         * Returns the snapshot's metadata, which is at least as new as the snapshot that Raft
+         * requested.
+         */
         Snapshot snapshot();
 
-        /** Next piece, or {@code null} at the end. */
+        /** Returns the next chunk, or {@code null} at the end. */
         byte[] next();
 
         @Override

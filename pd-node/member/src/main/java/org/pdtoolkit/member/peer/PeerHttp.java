@@ -30,11 +30,11 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * The few pages of the peer port, for a member that wants to join and for people: {@code GET
- * /members}, {@code GET /version}, {@code POST /members/promote/ID}. One request a connection.
- * Source: etcd's peer port.
+ * The HTTP endpoints of the peer port, for joining members and operators: {@code GET /members},
+ * {@code GET /version} and {@code POST /members/promote/ID}. Serves one request per connection.
+ * Modelled on etcd's peer port.
  *
- * <p>Thread: the peer loop.
+ * <p>Thread: the peer event loop.
  */
 final class PeerHttp {
     static final String CLUSTER_ID = "X-Etcd-Cluster-ID";
@@ -57,7 +57,7 @@ final class PeerHttp {
         this.handler = handler;
     }
 
-    /** Replaces the peer protocol on a connection whose first bytes are HTTP's. */
+    /** Switches a connection from the peer protocol to HTTP. */
     void takeOver(ChannelHandlerContext decoder) {
         ChannelPipeline pipeline = decoder.pipeline();
         ScheduledFuture<?> deadline =
@@ -69,7 +69,7 @@ final class PeerHttp {
         pipeline.addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(REQUEST_BYTES_MAX))
                 .addLast(new Pages());
-        // Last: it hands on what it has read.
+        // Remove the decoder last, because removal passes its buffered bytes to the next handler.
         pipeline.remove(decoder.handler());
     }
 
@@ -102,7 +102,11 @@ final class PeerHttp {
             try {
                 learner = Long.parseUnsignedLong(id);
             } catch (NumberFormatException e) {
-                answer(context, HttpResponseStatus.NOT_FOUND, TEXT, "no member id: " + id + "\n");
+                answer(
+                        context,
+                        HttpResponseStatus.NOT_FOUND,
+                        TEXT,
+                        "invalid member id: " + id + "\n");
                 return;
             }
             handler.promote(learner)
@@ -119,7 +123,7 @@ final class PeerHttp {
                 return;
             }
             Throwable cause = KvException.unwrapped(failure);
-            // The caller is a member of this kind: it reads the name of the error.
+            // The caller is another pd-node, which parses the error name.
             String text = cause instanceof KvException e ? e.error().name() : cause.toString();
             answer(context, HttpResponseStatus.PRECONDITION_FAILED, TEXT, text);
         }

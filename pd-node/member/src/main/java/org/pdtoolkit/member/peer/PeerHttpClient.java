@@ -16,20 +16,20 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 
-/** Asks another member's peer port what {@link PeerHttp} answers. Thread: any; blocks. */
+/** A blocking client for the {@link PeerHttp} endpoints of another member. Thread: any. */
 public final class PeerHttpClient {
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int PROMOTE_TIMEOUT_MILLIS = 10_000;
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** The members that a cluster has, as one of them sees it. */
+    /** A cluster's id and members, as reported by one member. */
     public record Listing(long clusterId, List<Member> members) {}
 
     private PeerHttpClient() {}
 
     /**
-     * @param tls {@code null} for plain text
-     * @throws IOException when there is no answer, or none of a member
+     * @param tls {@code null} for plaintext
+     * @throws IOException if the request fails or the response is not a member list
      */
     public static Listing members(URI peer, SSLSocketFactory tls, int timeoutMillis)
             throws IOException {
@@ -38,20 +38,24 @@ public final class PeerHttpClient {
             int status = call.getResponseCode();
             String clusterId = call.getHeaderField(PeerHttp.CLUSTER_ID);
             if (status != HttpURLConnection.HTTP_OK || clusterId == null) {
-                throw new IOException("answers " + status + ", not with a list of members");
+                throw new IOException(
+                        "the response is not a member list (HTTP status " + status + ")");
             }
             try (InputStream body = call.getInputStream()) {
                 byte[] json = body.readNBytes(ANSWER_BYTES_MAX);
                 return new Listing(Long.parseUnsignedLong(clusterId, 16), parse(json));
             } catch (NumberFormatException e) {
-                throw new IOException("cluster id is no number: " + clusterId, e);
+                throw new IOException("invalid cluster id: " + clusterId, e);
             }
         } finally {
             call.disconnect();
         }
     }
 
-    /** Asks the leader at one of {@code urls} to promote; fails as {@code MemberChanges} does. */
+    /**
+     * Asks the leader at {@code urls} to promote a learner. Fails with the errors of {@code
+     * MemberChanges}.
+     */
     static void promote(List<URI> urls, long learner, SSLSocketFactory tls) {
         for (URI url : urls) {
             try {
@@ -67,7 +71,7 @@ public final class PeerHttpClient {
                 }
                 throw new KvException(error(call));
             } catch (IOException e) {
-                // The next URL, if there is one, is the same member.
+                // Try the member's next URL.
                 continue;
             }
         }

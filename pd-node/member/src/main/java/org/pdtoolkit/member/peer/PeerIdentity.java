@@ -1,9 +1,9 @@
 package org.pdtoolkit.member.peer;
 
 /**
- * Who this member is on the peer network.
+ * This member's identity on the peer network.
  *
  * @param clusterId Raft cluster id, unsigned
- * @param memberId own id, unsigned
+ * @param memberId this member's id, unsigned
  */
 public record PeerIdentity(long clusterId, long memberId) {}

@@ -24,17 +24,18 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.raft.Message;
 
 /**
- * The calling side of one stream to one peer; dials again for as long as it is open.
+ * The client side of one stream to a peer. Reconnects until it is closed. A message that cannot be
+ * sent immediately is dropped and reported, and Raft retransmits it.
  *
- * <p>Thread: {@link #send} and {@link #flush} from consensus, the rest on the link's event loop.
- * What cannot be sent now is lost and reported: Raft repeats itself.
+ * <p>Thread: consensus calls {@link #send} and {@link #flush}; the rest runs on the link's event
+ * loop.
  */
 final class PeerLink {
     private static final Logger LOG = LogManager.getLogger(PeerLink.class);
-    private static final String CLOSED = "it has closed the connection";
+    private static final String CLOSED = "connection closed by the peer";
     private static final long BACKOFF_MIN_MILLIS = 20;
 
-    /** With the time limit of a connect, the longest that a peer is back and not used. */
+    /** Together with the connect timeout, bounds the time to reconnect to a recovered peer. */
     private static final long BACKOFF_MAX_MILLIS = 300;
 
     private static final long REFUSED_MILLIS = 1_000;
@@ -57,16 +58,18 @@ final class PeerLink {
     private long backoffMillis = BACKOFF_MIN_MILLIS;
     private int attempt;
 
-    /** What has been logged since the peer was connected last. */
+    /** The dial errors logged since the peer was last connected. */
     private final Set<String> dialFailures = new HashSet<>();
 
-    /** Why the connection ends, as far as is known. */
+    /** The reason to log when the connection closes. */
     private String failure = CLOSED;
 
-    /** Whether the last line about this peer says that it cannot be reached, or there is none. */
+    /**
+     * Whether to log the next successful connection: true at first and after a logged disconnect.
+     */
     private boolean newsOfPeer = true;
 
-    /** Frames between {@link #send} and {@link #flush}. Thread: consensus. */
+    /** Frames queued by {@link #send} until {@link #flush}. Thread: consensus. */
     private final List<ByteBuf> unsent = new ArrayList<>();
 
     private long unsentBytes;
@@ -94,9 +97,9 @@ final class PeerLink {
     private final PeerTraffic traffic;
 
     /**
-     * What every link needs to dial.
+     * Connection settings shared by all links.
      *
-     * @param silenceMillis after which a connection is taken for dead
+     * @param silenceMillis read timeout after which a connection is considered dead
      */
     record Dialler(
             EventLoopGroup group,
@@ -122,7 +125,7 @@ final class PeerLink {
         return ready != null;
     }
 
-    /** The peer's URLs, the one that is known to work first. */
+    /** Returns the peer's URLs, starting with the last one that worked. */
     List<URI> urlsToTry() {
         List<URI> sorted = new ArrayList<>(urls);
         URI working = readyUrl;
@@ -132,12 +135,12 @@ final class PeerLink {
         return sorted;
     }
 
-    /** For how long it has been up; negative while it is not. */
+    /** Returns how long the link has been connected, or a negative value if it is down. */
     long upMillis() {
         return isUp() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readyNanos) : -1;
     }
 
-    /** Queues a message; {@link #flush} sends it. Returns whether it may arrive. */
+    /** Queues a message for {@link #flush}. Returns false if the message was dropped. */
     boolean send(Message message) {
         Channel channel = ready;
         if (channel == null || channel.bytesBeforeUnwritable() <= unsentBytes) {
@@ -153,7 +156,7 @@ final class PeerLink {
         return true;
     }
 
-    /** All that is queued leaves at once: each write from here wakes the loop up. */
+    /** Sends all queued frames in one write, because each write wakes up the event loop. */
     void flush() {
         if (unsent.isEmpty()) {
             return;
@@ -199,7 +202,7 @@ final class PeerLink {
         if (success || closed || stream != PeerFrame.Stream.CONTROL) {
             return;
         }
-        // Once for each way in which it fails, until it is connected.
+        // Log each distinct error once until the peer is connected.
         if (dialFailures.size() < DIAL_FAILURES_MAX && dialFailures.add(cause.getMessage())) {
             LOG.info(
                     "peer not reachable yet: peer={} url={} cause=\"{}\"",
@@ -247,9 +250,9 @@ final class PeerLink {
         }
         if (limiter.allow("refused-" + peer + reason)) {
             LOG.error(
-                    "peer refuses this member: peer={} reason=\"it {}\" hint=\"check"
-                            + " --initial-cluster, --initial-cluster-token and that the"
-                            + " data dir belongs to this cluster\"",
+                    "peer rejected this member: peer={} reason=\"the peer {}\""
+                            + " hint=\"check --initial-cluster, --initial-cluster-token and that"
+                            + " the data dir belongs to this cluster\"",
                     handler.nameOf(peer),
                     Refusal.describe(reason));
         }
@@ -313,7 +316,9 @@ final class PeerLink {
                         context.close();
                     }
                     case ALIVE -> {}
-                    default -> throw new IllegalArgumentException("unexpected " + frame.type());
+                    default ->
+                            throw new IllegalArgumentException(
+                                    "unexpected frame type " + frame.type());
                 }
             } finally {
                 frame.payload().release();
@@ -329,7 +334,7 @@ final class PeerLink {
                 keepAlive.speak();
                 KeepAlive.say(context);
             } else {
-                // An earlier version, which says nothing while it has nothing to say.
+                // The peer runs an earlier version that sends no keep-alive frames.
                 context.pipeline().remove(keepAlive);
             }
             onWelcome(context.channel(), url);

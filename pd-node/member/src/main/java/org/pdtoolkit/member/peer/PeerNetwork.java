@@ -10,57 +10,61 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.raft.Message;
 
 /**
- * How this member reaches the others: {@link PeerTransport}, or a simulated network.
+ * The network between members: {@link PeerTransport} or a simulation.
  *
- * <p>Thread: {@link #send} and {@link #flush} from consensus; {@link #setPeers} from apply; the
- * rest from the owner of the node.
+ * <p>Thread: consensus calls {@link #send} and {@link #flush}, apply calls {@link #setPeers}, and
+ * the node's owner calls the rest.
  */
 public interface PeerNetwork extends AutoCloseable {
     /**
      * Listens on one address.
      *
-     * @throws BindException naming the address when it is in use
+     * @throws BindException if the address is in use
      */
     void listen(InetSocketAddress address) throws BindException;
 
-    /** Sets who else is a member; streams to the others are closed. */
+    /** Sets the current members, and closes the streams to former members. */
     void setPeers(Map<Long, List<URI>> members);
 
     /**
-     * Keeps a peer that may be a member of which this one has not heard yet, until it turns out to
-     * be removed.
+     * Adds a peer that may not be in the local member list yet. It stays until it is known to be
+     * removed.
      */
     void addPeer(long id, List<URI> urls);
 
-    /** For how long the control stream to that peer has been up; negative while it is not. */
+    /**
+     * Returns how long the control stream to the peer has been up, or a negative value if it is
+     * down.
+     */
     long connectedMillis(long peer);
 
     /**
-     * Asks the leader to promote a learner; fails as {@code MemberChanges} does. Does not block.
+     * Asks the leader to promote a learner, without blocking. Fails with the errors of {@code
+     * MemberChanges}.
      */
     CompletableFuture<Void> promote(long leader, long learner);
 
-    /** Number of peers whose control stream is up. */
+    /** Returns the number of peers whose control stream is up. */
     int peersUp();
 
-    /** What has passed so far. */
+    /** Returns the traffic counters. */
     default PeerTraffic traffic() {
         return new PeerTraffic();
     }
 
     /**
-     * Queues messages for their receivers; {@link #flush} sends them. For a snapshot the content is
-     * fetched from the handler, and its fate is reported there.
+     * Queues messages for {@link #flush}. For a snapshot message, reads the content from the
+     * handler and reports the result to it.
      */
     void send(List<Message> messages);
 
     void flush();
 
     /**
-     * Asks the member behind {@code url} whether it knows this member as one that has published
-     * itself before. Blocks for at most {@code timeoutMillis} per step.
+     * Asks the peer at {@code url} whether this member has already published its attributes. Blocks
+     * for at most {@code timeoutMillis} per step.
      *
-     * @throws IOException when there is no answer
+     * @throws IOException if the peer does not respond
      */
     boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException;
 

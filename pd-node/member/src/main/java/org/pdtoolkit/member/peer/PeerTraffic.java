@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what passes between this member and the others. Thread: any. */
+/** Counts the bytes exchanged with peers and the failed sends. Thread: any. */
 @ChannelHandler.Sharable
 public final class PeerTraffic extends ChannelDuplexHandler {
     private final LongAdder sentBytes = new LongAdder();
@@ -42,7 +42,7 @@ public final class PeerTraffic extends ChannelDuplexHandler {
         return receivedBytes.sum();
     }
 
-    /** Messages that could not leave. */
+    /** Returns the number of messages that could not be sent. */
     public long failures() {
         return failures.sum();
     }

@@ -48,26 +48,27 @@ public final class PeerTransport implements PeerNetwork {
     private static final int CONNECTIONS_MAX = 1_000;
     private static final int STOP_SECONDS = 2;
 
-    /** Anybody of this cluster may call; far more than members that one has not heard of. */
+    /**
+     * Maximum number of peers outside the local member list. Far more than a real cluster needs.
+     */
     private static final int STRANGERS_MAX = 64;
 
     /**
-     * TLS of the peer port.
+     * TLS settings of the peer port.
      *
-     * @param server demands a client certificate
-     * @param client dials
-     * @param sockets dials too, for blocking connections
+     * @param server requires a client certificate
+     * @param client for outgoing Netty connections
+     * @param sockets for outgoing blocking connections
      */
     public record PeerTls(SslContext server, SslContext client, SSLSocketFactory sockets) {}
 
     /**
-     * How long the other side of a connection is waited for.
+     * Timeouts of peer connections.
      *
-     * @param handshakeMillis from an accepted connection to its HELLO
+     * @param handshakeMillis from accepting a connection to receiving its HELLO
      * @param snapshotMillis for each step of sending a snapshot
-     * @param silenceMillis without a byte on a connection until it is taken for dead. TCP repeats
-     *     what was lost after ever longer pauses; with more than 5 s it would be one of these that
-     *     decides when a peer that is back is heard again
+     * @param silenceMillis read timeout after which a connection is considered dead. Above 5 s,
+     *     TCP's retransmission backoff would determine how soon a recovered peer is reachable
      */
     record Patience(int handshakeMillis, int snapshotMillis, int silenceMillis) {
         static final Patience DEFAULT = new Patience(3_000, 10_000, 4_000);
@@ -90,20 +91,20 @@ public final class PeerTransport implements PeerNetwork {
     private final List<Channel> listeners = new ArrayList<>();
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
-    /** Those of the peers that are not on this member's list, or not yet. */
+    /** The peers that are not in the local member list. */
     private final Set<Long> strangers = new HashSet<>();
 
-    /** Asks the leader what only it can answer; seldom. */
+    /** Runs the occasional blocking HTTP request to the leader. */
     private final ExecutorService requests =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("peer-request", true));
 
-    /** Accepted connections. The end of an event loop alone may leave them open. */
+    /** Accepted connections. Shutting down the event loop does not reliably close them. */
     private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     private volatile boolean closed;
 
     /**
-     * @param tls {@code null} for plain text
+     * @param tls {@code null} for plaintext
      */
     public PeerTransport(PeerIdentity self, PeerHandler handler, PeerTls tls) {
         this(self, handler, tls, Patience.DEFAULT, InetAddress::getByName);
@@ -210,7 +211,7 @@ public final class PeerTransport implements PeerNetwork {
             try {
                 urls.add(new URI(url));
             } catch (URISyntaxException e) {
-                LOG.debug("caller gives a bad URL: {}", e.toString());
+                LOG.debug("peer sent an invalid URL: {}", e.toString());
             }
         }
         addPeer(caller.from(), urls);
@@ -256,7 +257,7 @@ public final class PeerTransport implements PeerNetwork {
                         peers.put(id, new Peer(urls, known.control(), known.bulk()));
                     }
                 });
-        // A peer that is connected and no member any more is to know it.
+        // Notify connected peers that have been removed.
         callers.forEach(caller -> caller.pipeline().fireUserEventTriggered(PeerAcceptor.JUDGE));
     }
 
@@ -343,7 +344,7 @@ public final class PeerTransport implements PeerNetwork {
 
     @Override
     public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
-        // The first TLS handshake of a JVM loads and interprets all of its cryptography.
+        // Allow more time with TLS: a JVM's first handshake is slow because of class loading.
         int millis =
                 tls == null ? timeoutMillis : Math.max(timeoutMillis, patience.handshakeMillis());
         try (PeerCall call = PeerCall.connect(url, sockets(), millis)) {
@@ -378,21 +379,22 @@ public final class PeerTransport implements PeerNetwork {
         names.close();
         requests.shutdownNow();
         ExecutorService snapshotSenders = snapshots.close();
-        // Behind the tasks above: there is one loop, and it works in order.
+        // This runs after the close tasks above, because the single event loop runs tasks in order.
         callers.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
         group.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(STOP_SECONDS + 1L, TimeUnit.SECONDS);
-        // After the connections: each one that ends has its half of a snapshot discarded.
+        // Shut down after the connections, because closing one queues a task to discard its partial
+        // snapshot.
         snapshotReceivers.shutdown();
         awaitEnd(snapshotSenders);
         awaitEnd(snapshotReceivers);
     }
 
-    /** They use the storage, which is closed next. */
+    /** Waits for the snapshot threads, because they use the storage, which is closed next. */
     private static void awaitEnd(ExecutorService executor) {
         try {
             if (!executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a snapshot is still under way while the node stops");
+                LOG.warn("a snapshot transfer is still running at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

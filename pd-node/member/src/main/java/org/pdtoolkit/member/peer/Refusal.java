@@ -1,10 +1,10 @@
 package org.pdtoolkit.member.peer;
 
-/** Why a member hangs up on another one. */
+/** The reason why a member rejects a peer connection. */
 enum Refusal {
     WRONG_CLUSTER("belongs to another cluster"),
-    WRONG_MEMBER("is not the member that was called"),
-    REMOVED("knows that the caller was removed from the cluster"),
+    WRONG_MEMBER("has a different member id than expected"),
+    REMOVED("reports that this member was removed from the cluster"),
     WRONG_DATA("holds data of another cluster with the same member list");
 
     private static final Refusal[] ALL = values();
@@ -19,6 +19,6 @@ enum Refusal {
     }
 
     static String describe(int number) {
-        return number < ALL.length ? ALL[number].text : "refuses for reason " + number;
+        return number < ALL.length ? ALL[number].text : "sent unknown rejection code " + number;
     }
 }

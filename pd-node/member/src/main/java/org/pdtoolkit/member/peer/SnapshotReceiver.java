@@ -10,9 +10,10 @@ import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /**
- * Called side of a snapshot stream: the Raft message, the content in chunks, the end.
+ * The server side of a snapshot stream, which consists of the Raft message, content chunks and an
+ * END frame.
  *
- * <p>Disk work happens on {@code executor}, one thread; the network loop reads no further
+ * <p>Disk writes run on the single thread of {@code executor}. Reading from the connection pauses
  * meanwhile.
  */
 final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
@@ -22,10 +23,10 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
     private final Hello hello;
     private final Executor executor;
 
-    /** Only touched on the executor. */
+    /** Only accessed on the executor. */
     private PeerHandler.SnapshotSink sink;
 
-    /** Complete or failed: frames that were read before the connection ended change nothing. */
+    /** Whether the transfer has completed or failed. Remaining frames are then ignored. */
     private boolean ended;
 
     SnapshotReceiver(PeerHandler handler, Hello hello, Executor executor) {
@@ -61,7 +62,7 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
             case END -> complete(context);
             default ->
                     throw new IllegalArgumentException(
-                            "a " + frame.type() + " frame on a snapshot stream");
+                            "a " + frame.type() + " frame is not allowed on a snapshot stream");
         }
     }
 
@@ -80,14 +81,14 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
 
     private void content(PeerFrame frame) throws IOException {
         if (sink == null) {
-            throw new IllegalArgumentException("content before the SNAP message");
+            throw new IllegalArgumentException("CHUNK frame before the SNAP message");
         }
         frame.payload().readBytes(sink.stream(), frame.payload().readableBytes());
     }
 
     private void complete(ChannelHandlerContext context) {
         if (sink == null) {
-            throw new IllegalArgumentException("end before the SNAP message");
+            throw new IllegalArgumentException("END frame before the SNAP message");
         }
         sink.complete();
         end();

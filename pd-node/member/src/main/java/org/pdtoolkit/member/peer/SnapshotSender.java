@@ -18,7 +18,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.raft.Message;
 
-/** Snapshots on their way out, one after the other, each on a connection of its own. */
+/** Sends snapshots one at a time, each on its own connection. */
 final class SnapshotSender {
     private static final Logger LOG = LogManager.getLogger(SnapshotSender.class);
 
@@ -33,10 +33,10 @@ final class SnapshotSender {
     private volatile boolean closed;
 
     /**
-     * @param greeting first frame to the member of that id
-     * @param tls {@code null} for plain text
-     * @param patienceMillis for each step
-     * @param clock looks after writes that hang
+     * @param greeting creates the HELLO for a member id
+     * @param tls {@code null} for plaintext
+     * @param patienceMillis timeout for each step
+     * @param clock runs the checks for stalled writes
      */
     SnapshotSender(
             PeerHandler handler,
@@ -52,9 +52,9 @@ final class SnapshotSender {
     }
 
     /**
-     * Sends what {@code message} asks for, and reports its fate to the handler.
+     * Sends the snapshot for {@code message} and reports the result to the handler.
      *
-     * @param urls of the peer; the first that answers is taken
+     * @param urls the peer's URLs; the first that responds is used
      */
     void send(Message message, List<URI> urls) {
         thread.execute(() -> handler.onSnapshotSent(message.to(), deliver(message, urls)));
@@ -92,7 +92,7 @@ final class SnapshotSender {
         }
     }
 
-    /** A connection to that member on which it has answered. */
+    /** Connects to the peer and completes the handshake. */
     private Watched reach(long peer, List<URI> urls) throws IOException {
         List<String> causes = new ArrayList<>();
         for (URI url : urls) {
@@ -111,7 +111,10 @@ final class SnapshotSender {
         throw new IOException(String.join("; ", causes));
     }
 
-    /** Ends a call whose write hangs: its peer may be paused, and Java bounds reads only. */
+    /**
+     * Aborts a connection whose write stalls, for example on a paused peer. Java sockets have no
+     * write timeout.
+     */
     private final class Watched implements AutoCloseable {
         private final PeerCall call;
         private final Future<?> check;
@@ -140,7 +143,10 @@ final class SnapshotSender {
         }
     }
 
-    /** Ends what is under way. The thread still has to be waited for: it reads the storage. */
+    /**
+     * Aborts running transfers. The caller must await the returned executor, which reads the
+     * storage.
+     */
     ExecutorService close() {
         closed = true;
         thread.shutdown();

@@ -1,9 +1,9 @@
 /**
- * The peer port: framed, versioned, CRC-checked and bounded streams between members.
+ * The peer protocol: versioned streams of size-limited, CRC-checked frames between members.
  *
- * <p>Each member dials every other one: a control stream for small messages, a bulk stream for log
- * entries, and a stream of its own for each snapshot, so that a heartbeat never waits behind
- * either. Start with {@link org.pdtoolkit.member.peer.PeerTransport}; the formats are in {@link
- * org.pdtoolkit.member.peer.PeerFrame}.
+ * <p>Each member dials every other member. It opens a control stream for small messages, a bulk
+ * stream for log entries and a separate stream for each snapshot, so that bulk data never delays
+ * heartbeats. Start with {@link org.pdtoolkit.member.peer.PeerTransport}. {@link
+ * org.pdtoolkit.member.peer.PeerFrame} describes the formats.
  */
 package org.pdtoolkit.member.peer;

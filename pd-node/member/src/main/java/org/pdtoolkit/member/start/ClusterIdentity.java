@@ -12,10 +12,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Who this member is: what the first record of its log says.
+ * The cluster id and member id, stored as the first record of the log.
  *
- * <p>Ids are derived as etcd derives them (etcd membership), so that every member of a static
- * cluster computes the same ones without talking.
+ * <p>Ids are derived as in etcd, so that all members of a static cluster compute the same ids
+ * independently.
  *
  * @param clusterId unsigned
  * @param memberId unsigned
@@ -23,7 +23,7 @@ import org.pdtoolkit.kv.group.Member;
 public record ClusterIdentity(long clusterId, long memberId) {
     private static final byte VERSION = 1;
 
-    /** The founders in ascending (unsigned) id order. */
+    /** Returns the initial members in ascending unsigned id order. */
     static List<Member> membersOf(InitialCluster cluster) {
         List<Member> members = new ArrayList<>();
         cluster.members()
@@ -36,14 +36,16 @@ public record ClusterIdentity(long clusterId, long memberId) {
         return members;
     }
 
-    /** First eight bytes of SHA-1 over the sorted peer URLs followed by the token. */
+    /** Returns the first eight bytes of the SHA-1 of the sorted peer URLs followed by the token. */
     public static long memberId(Collection<String> peerUrls, String token) {
         StringBuilder text = new StringBuilder();
         peerUrls.stream().sorted().forEach(text::append);
         return head(sha1(text.append(token).toString().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** First eight bytes of SHA-1 over all member ids, ascending, eight bytes each. */
+    /**
+     * Returns the first eight bytes of the SHA-1 of the member ids, ascending, eight bytes each.
+     */
     static long clusterId(List<Member> members) {
         ByteBuffer ids = ByteBuffer.allocate(members.size() * Long.BYTES);
         members.stream().map(Member::id).sorted(Long::compareUnsigned).forEach(ids::putLong);
@@ -60,7 +62,7 @@ public record ClusterIdentity(long clusterId, long memberId) {
     }
 
     /**
-     * @throws NodeStartException when the bytes are not an identity this version reads
+     * @throws NodeStartException if the record is malformed or has an unknown version
      */
     public static ClusterIdentity decode(Bytes bytes) {
         ByteBuffer buffer = bytes.asByteBuffer();
@@ -81,7 +83,7 @@ public record ClusterIdentity(long clusterId, long memberId) {
         try {
             return MessageDigest.getInstance("SHA-1").digest(input);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
+            throw new IllegalStateException("the JDK does not provide SHA-1", e);
         }
     }
 }

@@ -4,31 +4,31 @@ import java.util.List;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Where a node whose data dir holds no member takes its cluster from: a list in the configuration,
- * a discovery service, a cluster to join.
+ * Supplies the cluster for a node with an empty data dir: from a static list, a discovery service,
+ * or an existing cluster to join.
  *
- * <p>Thread: the owner of the process, which may be kept waiting.
+ * <p>Thread: the main thread; may block.
  */
 @FunctionalInterface
 public interface ColdStart {
     /**
-     * Asked once, and only when the data dir holds no member.
+     * Returns the cluster to bootstrap or join. Called once, and only if the data dir is empty.
      *
-     * @throws NodeStartException saying what is wrong and what to do
+     * @throws NodeStartException with the cause and the next step
      */
     Origin origin();
 
-    /** Told instead when the data dir holds a member already. */
+    /** Called instead of {@link #origin} if the data dir already holds a member. */
     default void notNeeded() {}
 
-    /** What a new member begins with. */
+    /** The cluster that a new member bootstraps or joins. */
     sealed interface Origin permits InitialCluster, Joining {}
 
     /**
-     * A running cluster has been told of this member and sends it everything.
+     * A running cluster to which this member has been added. Its leader will send the data.
      *
      * @param self this member as the cluster knows it
-     * @param members of the cluster, with this one
+     * @param members all members, including this one
      */
     record Joining(long clusterId, Member self, List<Member> members) implements Origin {
         public Joining {

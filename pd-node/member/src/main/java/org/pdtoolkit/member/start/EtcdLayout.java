@@ -28,16 +28,18 @@ public final class EtcdLayout {
                             + " cluster. Do not delete it.\n")
                     .getBytes(StandardCharsets.US_ASCII);
 
-    /** What PD and etcd write beside the WAL. etcd's {@code --wal-dir} may be elsewhere. */
+    /**
+     * Files that PD and etcd write besides the WAL, which {@code --wal-dir} may place elsewhere.
+     */
     private static final List<String> FOREIGN = List.of("member/snap", "region-meta", "hot-region");
 
     private EtcdLayout() {}
 
     /**
-     * Checks a data directory before anything is written to it. One that pd-node has formatted
-     * passes, because a failed start of pd-server leaves some of its files behind.
+     * Checks a data directory before anything is written to it. A directory formatted by pd-node
+     * always passes, because a failed start of pd-server leaves some files in it.
      *
-     * @throws NodeStartException the directory belongs to PD or etcd
+     * @throws NodeStartException if the directory belongs to PD or etcd
      */
     public static void refuseForeign(Path dataDir) {
         try {

@@ -26,14 +26,14 @@ import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * Makes a surviving member the only one of its cluster: the removal of all others is appended to
- * its log, and all of the log counts as committed. Ids and data stay.
+ * Implements force-new-cluster, which makes a surviving member the only member. Appends the removal
+ * of all other members to the log and marks the whole log as committed. Ids and data are kept.
  *
- * <p>What the survivor has not heard of is lost. What it holds without knowing that it was
- * committed stays, since a client may have been told so.
+ * <p>Entries that the survivor never received are lost. Its uncommitted entries are kept, because
+ * the old leader may have acknowledged them to a client.
  *
- * <p>The flag acts once. Whether the other members are lost or merely down cannot be seen from
- * here, so a marker file records that it has acted, and a start without the flag deletes the
+ * <p>The flag takes effect only once, because this member cannot tell whether the others are lost
+ * or just down. A marker file records that it was applied, and a start without the flag deletes the
  * marker.
  */
 public final class ForcedCluster {
@@ -91,8 +91,8 @@ public final class ForcedCluster {
         }
         if (!members.all.contains(self)) {
             throw new NodeStartException(
-                    "--force-new-cluster: this member was removed from the cluster, it cannot go on"
-                            + " with its data; use the data dir of another member");
+                    "--force-new-cluster: this member was removed from the cluster, so"
+                            + " its data cannot be used; use the data dir of another member");
         }
         long term = Math.max(log.hardState().term(), log.term(log.lastIndex()));
         List<LogRecord> records = new ArrayList<>();
@@ -112,7 +112,7 @@ public final class ForcedCluster {
                 members.all.size() - 1);
     }
 
-    /** The ids of the group, at the end of the log. */
+    /** The member ids as of the end of the log. */
     private static final class Members {
         final Set<Long> all = new LinkedHashSet<>();
         final Set<Long> learners = new LinkedHashSet<>();
@@ -146,7 +146,7 @@ public final class ForcedCluster {
                         learners.remove(change.nodeId());
                     }
                     case UPDATE_NODE -> {
-                        // No member comes or goes.
+                        // The set of members does not change.
                     }
                 }
             }

@@ -14,13 +14,13 @@ import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.Space;
 
 /**
- * A group that begins with data: what each of its members puts into its new storage beside that
- * data. All members must begin with the same data.
+ * The Raft state for bootstrapping a cluster from existing data. Each member writes it to its new
+ * storage together with the data, which must be the same on all members.
  *
- * @param identity whose storage it is
- * @param hard the first hard state
- * @param applied where the log begins
- * @param memberRecords pairs of {@code META} that stand for the members
+ * @param identity the cluster id and this member's id
+ * @param hard the initial hard state
+ * @param applied the position at which the log begins
+ * @param memberRecords the {@code META} pairs of the member list
  */
 public record FoundedGroup(
         ClusterIdentity identity,
@@ -30,10 +30,10 @@ public record FoundedGroup(
     private static final long FIRST_TERM = 1;
 
     /**
-     * As if one entry per member had been applied, which is how a group without data begins.
+     * Returns the state after one applied entry per member, as in a normal bootstrap.
      *
-     * @param name of the member whose storage it is
-     * @throws NodeStartException when {@code cluster} has no such member
+     * @param name the member that owns the storage
+     * @throws NodeStartException if {@code cluster} has no such member
      */
     public static FoundedGroup of(InitialCluster cluster, String name) {
         List<Member> members = ClusterIdentity.membersOf(cluster);
@@ -60,12 +60,14 @@ public record FoundedGroup(
                 records);
     }
 
-    /** The first record of the log. */
+    /** Returns the first record of the log. */
     public Bytes metadata() {
         return identity.encode();
     }
 
-    /** Whether that pair speaks of the members of a group, and so not of another one's. */
+    /**
+     * Returns whether the pair is a membership record, which must not be copied to another cluster.
+     */
     public static boolean isMembership(Space space, Bytes key) {
         return space == Space.META && Membership.isRecord(key);
     }

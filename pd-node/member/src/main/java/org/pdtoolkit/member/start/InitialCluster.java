@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who founds a cluster.
+ * The initial members of a new cluster.
  *
- * @param members peer URLs by name
- * @param token part of all ids, tells clusters with equal URLs apart
+ * @param members peer URLs by member name
+ * @param token hashed into all ids, to distinguish clusters with the same URLs
  */
 public record InitialCluster(Map<String, List<String>> members, String token)
         implements ColdStart.Origin {}

@@ -8,12 +8,11 @@ import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.peer.PeerTransport;
 
 /**
- * What a node starts from, whether its data dir holds a member or not; see {@link ColdStart} for
- * the rest.
+ * The options for every start of a node. {@link ColdStart} adds those for an empty data dir.
  *
- * @param versionJson what the peer port answers at {@code /version}
- * @param forceNewCluster whether to go on as the only member with the data of a lost cluster
- * @param peerTls {@code null} for plain text
+ * @param versionJson the response body for {@code /version} on the peer port
+ * @param forceNewCluster whether to remove all other members and keep the data
+ * @param peerTls {@code null} for plaintext
  */
 public record NodeOptions(
         String name,

@@ -1,6 +1,8 @@
 package org.pdtoolkit.member.start;
 
-/** The node cannot start; the message is for the operator: cause, expectation, next step. */
+/**
+ * Signals that the node cannot start. The message gives the operator the cause and the next step.
+ */
 public class NodeStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,18 +1,17 @@
 package org.pdtoolkit.member.start;
 
 /**
- * Numbers of the runtime.
+ * Timing and size settings of a member.
  *
  * @param tickMillis length of a Raft tick
  * @param heartbeatTicks ticks between heartbeats
- * @param electionTicks election timeout in ticks; each draw is in [electionTicks, 2 ×
- *     electionTicks)
- * @param snapshotCount applied entries after which the log is cut
- * @param catchUpEntries entries kept behind the cut for slow followers
- * @param requestBytesMax bound of one proposal
- * @param compaction what the leader does about old revisions
- * @param corruptCheckMillis pause between two comparisons of the members' checksums; 0 for none
- * @param store how large it may grow
+ * @param electionTicks election timeout in ticks, randomized in [electionTicks, 2 × electionTicks)
+ * @param snapshotCount applied entries between log compactions
+ * @param catchUpEntries entries kept for slow followers when the log is compacted
+ * @param requestBytesMax maximum size of a proposal
+ * @param compaction the auto compaction policy
+ * @param corruptCheckMillis interval between corruption checks; 0 disables them
+ * @param store the size limits of the store
  */
 public record RuntimeOptions(
         int tickMillis,
@@ -26,7 +25,7 @@ public record RuntimeOptions(
         long corruptCheckMillis,
         StoreBounds store) {
 
-    /** How long the server waits for its own requests (etcd: 5 s and two election timeouts). */
+    /** Returns the request timeout: 5 s plus two election timeouts, as in etcd. */
     public long requestTimeoutMillis() {
         return 5_000 + 2L * electionTicks * tickMillis;
     }
@@ -36,24 +35,23 @@ public record RuntimeOptions(
     }
 
     /**
-     * For how long a voter that has heard from its leader votes for no other member: three quarters
-     * of an election timeout. A member that knows sooner that the leader is gone need not wait for
-     * all of it; a leader whose heartbeats are answered that late has to stop answering for a
-     * moment.
+     * Returns how long a voter withholds its vote after hearing from its leader: three quarters of
+     * an election timeout. This allows a failover before the full timeout. In exchange, a leader
+     * whose heartbeats are acknowledged later than this must briefly stop serving.
      */
     public long voteWithheldNanos() {
         return electionTimeoutMillis() * 750_000L;
     }
 
     /**
-     * Time after sending a heartbeat that a quorum answered during which none of that quorum votes
-     * for another member: the above, less 5 % since clocks drift.
+     * Returns how long after sending an acknowledged heartbeat a leader can rely on the voter's
+     * promise: {@link #voteWithheldNanos} less 5% for clock drift.
      */
     public int promiseMillis() {
         return (int) (voteWithheldNanos() / 1_000_000L * 95 / 100);
     }
 
-    /** How long a completed fsync counts as recent. */
+    /** Returns how long a completed fsync counts as proof that the disk works. */
     public long diskFenceNanos() {
         return 2 * electionTimeoutMillis() * 1_000_000L;
     }

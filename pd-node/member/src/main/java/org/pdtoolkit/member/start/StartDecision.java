@@ -8,27 +8,30 @@ import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * What an opened data dir makes of a node: one that was here before, or a new member.
+ * Whether a node restarts, bootstraps a cluster or joins one, as decided from its data dir.
  *
- * @param members of the cluster that is founded or joined; empty for a restart, whose storage knows
+ * @param members the members of the cluster to bootstrap or join; empty for a restart, which loads
+ *     them from the storage
  */
 public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> members) {
     public enum Kind {
-        /** The data dir holds a member; everything about an initial cluster is ignored. */
+        /** The data dir holds a member. The initial cluster settings are ignored. */
         RESTART,
-        /** Nothing was ever appended or applied here: the first log entries are the members. */
+        /** The data dir is empty, and the node bootstraps a cluster from the initial members. */
         FOUND,
-        /** Nothing was ever appended or applied here: the leader sends everything. */
+        /**
+         * The data dir is empty, and the node receives all data from an existing cluster's leader.
+         */
         JOIN
     }
 
-    /** Whether nothing was ever appended or applied here. */
+    /** Returns whether nothing was ever appended or applied in this data dir. */
     public boolean fresh() {
         return kind != Kind.RESTART;
     }
 
     /**
-     * @throws NodeStartException saying what is wrong and what to do
+     * @throws NodeStartException with the cause and the next step
      */
     public static StartDecision of(NodeOptions options, Storage storage, ColdStart coldStart) {
         LogStore log = storage.log();
@@ -42,9 +45,9 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
         }
         if (options.forceNewCluster()) {
             throw new NodeStartException(
-                    "--force-new-cluster goes on with the data of a lost cluster, but the data dir "
+                    "--force-new-cluster needs existing data, but the data dir "
                             + options.dataDir()
-                            + " holds none: name the data dir of a surviving member");
+                            + " is empty: use the data dir of a surviving member");
         }
         ColdStart.Origin origin = coldStart.origin();
         StartDecision decision =
@@ -92,7 +95,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                                 new NodeStartException(
                                         "data dir "
                                                 + options.dataDir()
-                                                + " holds a log without an identity"));
+                                                + " has a Raft log without a cluster id and"
+                                                + " member id"));
     }
 
     private static NodeStartException foreignData(NodeOptions options, ClusterIdentity stored) {
@@ -103,16 +107,17 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                         + Long.toHexString(stored.memberId())
                         + " of cluster "
                         + Long.toHexString(stored.clusterId())
-                        + ", which is not the one that --initial-cluster, --advertise-peer-urls and"
-                        + " --initial-cluster-token describe: use the data dir of this member, or"
-                        + " an empty one for a new member");
+                        + ", which does not match --initial-cluster, --advertise-peer-urls and"
+                        + " --initial-cluster-token: use the data dir of this member, or an"
+                        + " empty one for a new member");
     }
 
     /**
-     * A crash between installing a snapshot and cutting the log leaves the store ahead of the log,
-     * or beside one whose entries never were committed; the store is right.
+     * Repairs the log after a crash between installing a snapshot and resetting the log. The store
+     * is then ahead of the log or conflicts with its uncommitted entries, and the store takes
+     * precedence.
      *
-     * @throws NodeStartException when the log begins behind what the store needs next
+     * @throws NodeStartException if entries are missing between the applied index and the log
      */
     public static AppliedState repairLog(LogStore log, AppliedState applied) {
         if (applied.index() < log.firstIndex() - 1) {
@@ -121,9 +126,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                             + applied.index()
                             + " but its log begins at "
                             + log.firstIndex()
-                            + ": files of it are missing or older than the others. Restore the"
-                            + " whole data dir, or remove this member and add it again with an"
-                            + " empty one");
+                            + ": some files are missing or out of date. Restore the whole data"
+                            + " dir, or remove this member and add it again with an empty one");
         }
         if (applied.index() > log.lastIndex() || log.term(applied.index()) != applied.term()) {
             HardState hard = log.hardState();

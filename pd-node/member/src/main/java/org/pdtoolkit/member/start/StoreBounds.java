@@ -1,35 +1,35 @@
 package org.pdtoolkit.member.start;
 
 /**
- * How large the replicated store may grow before clients' writes are refused.
+ * The size limits at which the replicated store rejects client writes.
  *
- * @param quotaBytes size on disk
- * @param chosen whether an operator has set that; else it is the most that is ever allowed, and the
- *     heap may allow less
- * @param heapBytes what the store may take of the heap
- * @param answerBytes what the answer to one read may take of the heap
- * @param share one part in how many of the heap is the store's, but for what an idle node takes
+ * @param quotaBytes maximum size on disk
+ * @param chosen whether the operator set the quota; the default quota is lowered to fit the heap
+ * @param heapBytes maximum heap usage of the store
+ * @param answerBytes maximum heap usage of one read response
+ * @param share the store gets 1/share of the heap that remains after an idle node's usage
  */
 public record StoreBounds(
         long quotaBytes, boolean chosen, long heapBytes, long answerBytes, int share) {
     public static final StoreBounds NONE =
             new StoreBounds(Long.MAX_VALUE, false, Long.MAX_VALUE, Long.MAX_VALUE, 1);
 
-    /**
-     * What a node takes of the heap that holds nothing: connections, caches, entries on their way.
-     */
+    /** Heap usage of a node with an empty store: connections, caches and entries in flight. */
     private static final long IDLE_NODE_BYTES = 64L << 20;
 
     private static final int SMALLEST_SHARE = 16;
     private static final int ANSWER_SHARE = 8;
 
-    /** Beside garbage and what a rewrite or a reader still holds of the past. */
+    /**
+     * The store gets half the heap. The rest is for garbage and old versions held by rewrites and
+     * readers.
+     */
     private static final int SHARE = 2;
 
-    /** As much again is left for the regions of a TiKV cluster. */
+    /** The store gets a quarter of the heap, which leaves another quarter for TiKV's regions. */
     private static final int SHARE_BESIDE_REGIONS = 4;
 
-    /** Bounds of a store that shares its heap with the regions of a TiKV cluster, or does not. */
+    /** Computes the limits from the heap size and whether the heap also holds TiKV's regions. */
     public static StoreBounds of(
             long quotaBytes, boolean chosen, long heapBytesMax, boolean besideRegions) {
         int share = besideRegions ? SHARE_BESIDE_REGIONS : SHARE;
@@ -41,7 +41,7 @@ public record StoreBounds(
                 share);
     }
 
-    /** The heap of which a store may take this much. */
+    /** Returns the total heap size at which the store's share is {@code storeHeapBytes}. */
     public long wholeHeapBytes(long storeHeapBytes) {
         return IDLE_NODE_BYTES + share * storeHeapBytes;
     }

@@ -319,7 +319,7 @@ class PeerPortTest {
                     assertThrows(
                             IOException.class,
                             () -> asking.transport.probePublished(peer.url(), 3, 5_000));
-            assertTrue(refused.getMessage().contains("is not the member"), refused.getMessage());
+            assertTrue(refused.getMessage().contains("has a different member id"), refused.getMessage());
             peer.close();
             assertThrows(
                     IOException.class, () -> asking.transport.probePublished(peer.url(), 1, 5_000));

@@ -7,11 +7,11 @@ import org.pdtoolkit.raft.tracker.Progress;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * Computes the tracker that follows from a change. Never modifies the one it starts from; every
- * refused change throws {@link ConfChangeException}.
+ * Computes the tracker that results from a configuration change, without modifying the original. An
+ * invalid change throws {@link ConfChangeException}.
  *
- * <p>Source: thesis 4.3 (joint consensus), etcd raft's variant of it: a joint configuration becomes
- * active when its entry is applied.
+ * <p>Implements etcd raft's variant of joint consensus (thesis 4.3), in which a configuration takes
+ * effect when its entry is applied.
  */
 public final class Changer {
     private final long lastIndex;
@@ -19,9 +19,9 @@ public final class Changer {
     private final long inflightBytesMax;
 
     /**
-     * @param lastIndex of the local log; where probing of a new node starts
-     * @param inflightCountMax window of a new node in messages
-     * @param inflightBytesMax window of a new node in bytes, 0 = no limit
+     * @param lastIndex the last index of the local log, where probing of a new node starts
+     * @param inflightCountMax a new node's inflight limit in messages
+     * @param inflightBytesMax a new node's inflight limit in bytes; 0 for no limit
      */
     public Changer(long lastIndex, int inflightCountMax, long inflightBytesMax) {
         this.lastIndex = lastIndex;
@@ -29,7 +29,10 @@ public final class Changer {
         this.inflightBytesMax = inflightBytesMax;
     }
 
-    /** Changes at most one voter outside of the joint state. */
+    /**
+     * Applies a simple change, which may change at most one voter and requires a non-joint
+     * configuration.
+     */
     public ProgressTracker simple(ProgressTracker base, Consumer<ConfigurationDraft> operations) {
         if (base.configuration().isJoint()) {
             throw new ConfChangeException("can't apply simple config change in joint config");
@@ -42,14 +45,17 @@ public final class Changer {
         return draft.finish(false);
     }
 
-    /** Enters the joint state: from now on the old and the new voters must both agree. */
+    /**
+     * Enters a joint configuration, in which a quorum needs a majority of both the old and the new
+     * voters.
+     */
     public ProgressTracker enterJoint(
             ProgressTracker base, boolean autoLeave, Consumer<ConfigurationDraft> operations) {
         if (base.configuration().isJoint()) {
             throw new ConfChangeException("config is already joint");
         }
         if (base.configuration().voters().incoming().isEmpty()) {
-            // The outgoing half would be empty, hence the result not joint at all.
+            // The outgoing voter set would be empty, so the result would not be joint.
             throw new ConfChangeException("can't make a zero-voter config joint");
         }
         ConfigurationDraft draft =
@@ -62,7 +68,7 @@ public final class Changer {
         return draft.finish(autoLeave);
     }
 
-    /** Leaves the joint state: the new voters are the only ones. */
+    /** Leaves the joint configuration, keeping only the incoming voters. */
     public ProgressTracker leaveJoint(ProgressTracker base) {
         if (!base.configuration().isJoint()) {
             throw new ConfChangeException("can't leave a non-joint config");
@@ -72,7 +78,7 @@ public final class Changer {
         return draft.finish(false);
     }
 
-    /** Rebuilds {@code wanted} from nothing, by the same steps that could have led to it. */
+    /** Builds a tracker for {@code wanted} by applying a sequence of changes to an empty one. */
     public ProgressTracker restore(Configuration wanted) {
         ProgressTracker tracker = ProgressTracker.empty();
         IdSet outgoing = wanted.voters().outgoing();
@@ -122,8 +128,7 @@ public final class Changer {
     }
 
     /**
-     * A node no member has heard of counts as active at first, else check-quorum would fire at
-     * once.
+     * Creates a new node's progress. It starts as active, or check-quorum could fail immediately.
      */
     Progress newProgress() {
         Progress progress =

@@ -1,6 +1,6 @@
 package org.pdtoolkit.raft.confchange;
 
-/** A change that the present configuration does not allow; nothing was changed. */
+/** Signals that a change is invalid for the current configuration, which remains unchanged. */
 public final class ConfChangeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,8 @@ import org.pdtoolkit.raft.tracker.Configuration;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * A configuration being edited. The operations on single nodes act on the incoming half; an id of 0
- * is skipped, which is how an operation is cancelled without moving the others.
+ * A mutable configuration. Operations on a node affect the incoming voters. An id of 0 is ignored,
+ * so that a caller can cancel one operation in a list.
  */
 public final class ConfigurationDraft {
     private final Changer changer;
@@ -27,7 +27,7 @@ public final class ConfigurationDraft {
         learnersNext = configuration.learnersNext();
     }
 
-    /** Makes {@code id} a voter, whatever it was. */
+    /** Adds {@code id} as a voter, or promotes it if it is a learner. */
     public void addVoter(long id) {
         if (id == 0) {
             return;
@@ -43,8 +43,8 @@ public final class ConfigurationDraft {
     }
 
     /**
-     * Makes {@code id} a learner. A voter keeps its progress; while the outgoing half still needs
-     * its vote, it becomes one only when the joint state is left.
+     * Makes {@code id} a learner. A demoted voter keeps its progress. An outgoing voter becomes a
+     * learner only on leaving the joint configuration.
      */
     public void addLearner(long id) {
         if (id == 0 || (tracked.contains(id) && tracked.isLearner(id))) {
@@ -62,7 +62,9 @@ public final class ConfigurationDraft {
         }
     }
 
-    /** Takes {@code id} out; the outgoing half keeps it until the joint state is left. */
+    /**
+     * Removes {@code id}. An outgoing voter stays tracked until the joint configuration is left.
+     */
     public void remove(long id) {
         if (id == 0 || !tracked.contains(id)) {
             return;

@@ -1,6 +1,6 @@
 /**
- * How a configuration turns into the next one: simple changes, entering and leaving the joint
- * state, and rebuilding from what a snapshot says.
+ * Configuration changes: simple changes, entering and leaving a joint configuration, and restoring
+ * a configuration from a snapshot.
  *
  * <p>May import {@code tracker}, {@code quorum}, {@code invariant}. Start with {@link
  * org.pdtoolkit.raft.confchange.Changer}.

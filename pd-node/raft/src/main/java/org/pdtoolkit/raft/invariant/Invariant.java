@@ -3,16 +3,16 @@ package org.pdtoolkit.raft.invariant;
 import java.util.Locale;
 
 /**
- * Cheap checks that are always on. The overloads for {@code long} keep the arguments unboxed as
- * long as the condition holds; the message is formatted only on failure.
+ * Cheap assertions that are always enabled. The {@code long} overloads avoid boxing, and the
+ * message is formatted only on failure.
  */
 public final class Invariant {
     private Invariant() {}
 
     /**
-     * Stops the node with {@code message} unless {@code condition} holds.
+     * Checks an invariant.
      *
-     * @throws InvariantViolation if it does not
+     * @throws InvariantViolation with {@code message} if {@code condition} is false
      */
     public static void check(boolean condition, String message) {
         if (!condition) {
@@ -20,21 +20,21 @@ public final class Invariant {
         }
     }
 
-    /** As {@link #check(boolean, String)}, {@code format} taking one {@code %d}. */
+    /** Like {@link #check(boolean, String)}, with one format argument. */
     public static void check(boolean condition, String format, long a) {
         if (!condition) {
             throw new InvariantViolation(String.format(Locale.ROOT, format, a));
         }
     }
 
-    /** As {@link #check(boolean, String)}, {@code format} taking two {@code %d}. */
+    /** Like {@link #check(boolean, String)}, with two format arguments. */
     public static void check(boolean condition, String format, long a, long b) {
         if (!condition) {
             throw new InvariantViolation(String.format(Locale.ROOT, format, a, b));
         }
     }
 
-    /** As {@link #check(boolean, String)}, {@code format} taking three {@code %d}. */
+    /** Like {@link #check(boolean, String)}, with three format arguments. */
     public static void check(boolean condition, String format, long a, long b, long c) {
         if (!condition) {
             throw new InvariantViolation(String.format(Locale.ROOT, format, a, b, c));

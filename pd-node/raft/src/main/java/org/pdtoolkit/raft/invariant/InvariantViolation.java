@@ -1,8 +1,8 @@
 package org.pdtoolkit.raft.invariant;
 
 /**
- * A state that must be impossible was met: a programming error, a broken storage, or a peer that
- * broke the protocol in a way that cannot be survived. The node that threw it is unusable.
+ * Signals an impossible state, caused by a bug, corrupt storage or an unrecoverable protocol
+ * violation by a peer. The node must not be used afterwards.
  */
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,6 @@ package org.pdtoolkit.raft.quorum;
 /** Looks up the index one voter has acknowledged. */
 @FunctionalInterface
 public interface AckedIndex {
-    /** The acknowledged index of {@code id}, 0 when it has acknowledged nothing yet. */
+    /** Returns the index that {@code id} has acknowledged, or 0 if there is none. */
     long ackedIndexOf(long id);
 }

@@ -1,8 +1,8 @@
 package org.pdtoolkit.raft.quorum;
 
-/** Looks up the answer of one voter. */
+/** Looks up the vote of one voter. */
 @FunctionalInterface
 public interface Ballot {
-    /** The answer of {@code id}; {@link Vote#MISSING} while there is none. */
+    /** Returns the vote of {@code id}, or {@link Vote#MISSING} if it has not responded. */
     Vote voteOf(long id);
 }

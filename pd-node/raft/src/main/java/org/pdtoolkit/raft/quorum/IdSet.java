@@ -6,8 +6,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * An immutable set of node ids in ascending unsigned order, so that everything that walks over
- * nodes does it in the same order on every machine.
+ * An immutable set of node ids in ascending unsigned order, which makes iteration deterministic.
  */
 public final class IdSet {
     public static final IdSet EMPTY = new IdSet(new long[0]);
@@ -19,7 +18,7 @@ public final class IdSet {
         this.ids = ids;
     }
 
-    /** The set of {@code ids}; repetitions count once. */
+    /** Returns a set of the given ids, ignoring duplicates. */
     public static IdSet of(long... ids) {
         IdSet set = EMPTY;
         for (long id : ids) {
@@ -28,7 +27,7 @@ public final class IdSet {
         return set;
     }
 
-    /** The set of {@code ids}; repetitions count once. */
+    /** Returns a set of the given ids, ignoring duplicates. */
     public static IdSet copyOf(Collection<Long> ids) {
         IdSet set = EMPTY;
         for (long id : ids) {
@@ -45,7 +44,7 @@ public final class IdSet {
         return ids.length == 0;
     }
 
-    /** The id at {@code position} in {@code [0, size)}, ascending. */
+    /** Returns the id at {@code position} in ascending order. */
     public long get(int position) {
         return ids[position];
     }
@@ -54,7 +53,7 @@ public final class IdSet {
         return positionOf(id) >= 0;
     }
 
-    /** This set and {@code id}. */
+    /** Returns this set with {@code id} added. */
     public IdSet with(long id) {
         int position = positionOf(id);
         if (position >= 0) {
@@ -68,7 +67,7 @@ public final class IdSet {
         return new IdSet(copy);
     }
 
-    /** This set without {@code id}. */
+    /** Returns this set with {@code id} removed. */
     public IdSet without(long id) {
         int position = positionOf(id);
         if (position < 0) {
@@ -80,7 +79,7 @@ public final class IdSet {
         return new IdSet(copy);
     }
 
-    /** Everything that is in either set. */
+    /** Returns the union of both sets. */
     public IdSet union(IdSet other) {
         IdSet set = this;
         for (long id : other.ids) {
@@ -89,7 +88,7 @@ public final class IdSet {
         return set;
     }
 
-    /** Number of ids that are in exactly one of the two sets. */
+    /** Returns the number of ids that are in exactly one of the two sets. */
     public int differences(IdSet other) {
         int common = 0;
         for (long id : ids) {
@@ -100,7 +99,7 @@ public final class IdSet {
         return ids.length + other.ids.length - 2 * common;
     }
 
-    /** Ascending. */
+    /** Returns the ids in ascending order. */
     public List<Long> toList() {
         List<Long> list = new ArrayList<>(ids.length);
         for (long id : ids) {
@@ -109,7 +108,10 @@ public final class IdSet {
         return List.copyOf(list);
     }
 
-    /** Position of {@code id}, or {@code -insertion - 1}. Sets are tiny, a linear scan wins. */
+    /**
+     * Returns the position of {@code id}, or {@code -insertion - 1}. A linear scan is fastest for
+     * small sets.
+     */
     private int positionOf(long id) {
         for (int i = 0; i < ids.length; i++) {
             int order = Long.compareUnsigned(ids[i], id);
@@ -133,7 +135,7 @@ public final class IdSet {
         return Arrays.hashCode(ids);
     }
 
-    /** Hexadecimal ids in parentheses, {@code (1 2 3)}. */
+    /** Formats the ids in hexadecimal, as in {@code (1 2 3)}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("(");

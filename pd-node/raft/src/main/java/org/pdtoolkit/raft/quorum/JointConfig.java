@@ -1,11 +1,11 @@
 package org.pdtoolkit.raft.quorum;
 
 /**
- * The voters of a group: one majority, or two that must both agree while the membership changes
- * (thesis 4.3).
+ * The voters of a group. During a membership change there are two sets, and a decision needs a
+ * majority of each (thesis 4.3).
  *
- * @param incoming the voters of the configuration that is, or is about to become, the only one
- * @param outgoing the voters of the one being left; empty unless joint
+ * @param incoming the current voters, or the new voters in a joint configuration
+ * @param outgoing the old voters; empty unless the configuration is joint
  */
 public record JointConfig(IdSet incoming, IdSet outgoing) {
     public static final JointConfig EMPTY = new JointConfig(IdSet.EMPTY, IdSet.EMPTY);
@@ -14,23 +14,23 @@ public record JointConfig(IdSet incoming, IdSet outgoing) {
         return !outgoing.isEmpty();
     }
 
-    /** Whether {@code id} votes in either half. */
+    /** Returns whether {@code id} is an incoming or outgoing voter. */
     public boolean contains(long id) {
         return incoming.contains(id) || outgoing.contains(id);
     }
 
-    /** The voters of both halves, ascending. */
+    /** Returns the union of the incoming and outgoing voters. */
     public IdSet all() {
         return incoming.union(outgoing);
     }
 
-    /** The smaller index of the two halves. */
+    /** Returns the highest index that a majority of each voter set has acknowledged. */
     public long committedIndex(AckedIndex acked) {
         return Math.min(
                 Majority.committedIndex(incoming, acked), Majority.committedIndex(outgoing, acked));
     }
 
-    /** Lost if either half lost, won if both won. */
+    /** Returns WON if both majorities granted, LOST if either rejected, and otherwise PENDING. */
     public VoteResult voteResult(Ballot ballot) {
         VoteResult first = Majority.voteResult(incoming, ballot);
         VoteResult second = Majority.voteResult(outgoing, ballot);
@@ -42,7 +42,7 @@ public record JointConfig(IdSet incoming, IdSet outgoing) {
                 : VoteResult.PENDING;
     }
 
-    /** {@code (1 2 3)}, or {@code (incoming)&&(outgoing)} when joint. */
+    /** Returns {@code (1 2 3)}, or {@code (incoming)&&(outgoing)} for a joint configuration. */
     @Override
     public String toString() {
         return isJoint() ? incoming + "&&" + outgoing : incoming.toString();

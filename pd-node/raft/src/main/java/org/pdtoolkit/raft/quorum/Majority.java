@@ -2,19 +2,25 @@ package org.pdtoolkit.raft.quorum;
 
 import java.util.Arrays;
 
-/** Decisions of a single majority. A set without voters agrees to everything. */
+/** Quorum decisions for one set of voters. An empty set agrees to everything. */
 public final class Majority {
-    /** Committed index of a set without voters: it never limits the other half of a joint one. */
+    /**
+     * The committed index of an empty set, so that only the other set of a joint configuration
+     * counts.
+     */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     private Majority() {}
 
-    /** Number of voters that make a decision. */
+    /** Returns the size of a majority. */
     public static int quorum(int voters) {
         return voters / 2 + 1;
     }
 
-    /** Highest index that a majority has acknowledged; {@link #UNLIMITED} without voters. */
+    /**
+     * Returns the highest index that a majority has acknowledged, or {@link #UNLIMITED} without
+     * voters.
+     */
     public static long committedIndex(IdSet voters, AckedIndex acked) {
         int count = voters.size();
         if (count == 0) {
@@ -28,7 +34,9 @@ public final class Majority {
         return indexes[count - quorum(count)];
     }
 
-    /** Whether a majority granted, or can no longer grant. */
+    /**
+     * Returns WON if a majority granted, LOST if that is no longer possible, and otherwise PENDING.
+     */
     public static VoteResult voteResult(IdSet voters, Ballot ballot) {
         int count = voters.size();
         if (count == 0) {

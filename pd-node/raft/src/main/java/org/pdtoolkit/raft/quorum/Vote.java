@@ -1,6 +1,6 @@
 package org.pdtoolkit.raft.quorum;
 
-/** What one voter answered. */
+/** One voter's response to a vote request. */
 public enum Vote {
     MISSING,
     GRANTED,

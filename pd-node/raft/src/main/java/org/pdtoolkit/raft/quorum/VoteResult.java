@@ -1,11 +1,11 @@
 package org.pdtoolkit.raft.quorum;
 
-/** Outcome of a vote as far as the answers known so far decide it. */
+/** The outcome of an election, given the responses so far. */
 public enum VoteResult {
-    /** Not decided: the missing answers can still tip it. */
+    /** The outcome depends on votes that are still missing. */
     PENDING,
-    /** A quorum refused. */
+    /** The votes can no longer reach a quorum. */
     LOST,
-    /** A quorum granted. */
+    /** A quorum granted its votes. */
     WON
 }

@@ -1,7 +1,7 @@
 /**
- * Majorities over one or two sets of voters: who won, and which index is committed.
+ * Quorum calculations over one or two sets of voters: election results and the committed index.
  *
- * <p>Pure arithmetic on ids and indexes; imports nothing. Start with {@link
+ * <p>Pure arithmetic on ids and indexes, with no dependencies. Start with {@link
  * org.pdtoolkit.raft.quorum.JointConfig}.
  */
 package org.pdtoolkit.raft.quorum;

@@ -4,13 +4,14 @@ import org.pdtoolkit.raft.quorum.IdSet;
 import org.pdtoolkit.raft.quorum.JointConfig;
 
 /**
- * Who belongs to the group, in which part.
+ * The voters and learners of a group.
  *
- * <p>Invariants: learners are in neither half of the voters; {@code learnersNext} is a subset of
- * the outgoing voters; both {@code learnersNext} and {@code autoLeave} are empty unless joint.
+ * <p>Invariants: no learner is an incoming or outgoing voter; {@code learnersNext} is a subset of
+ * the outgoing voters; {@code learnersNext} and {@code autoLeave} are only set in a joint
+ * configuration.
  *
- * @param learnersNext outgoing voters that become learners once the joint state is left
- * @param autoLeave the leader leaves the joint state by itself
+ * @param learnersNext outgoing voters that become learners on leaving the joint configuration
+ * @param autoLeave whether the leader leaves the joint configuration automatically
  */
 public record Configuration(
         JointConfig voters, IdSet learners, IdSet learnersNext, boolean autoLeave) {

@@ -3,16 +3,16 @@ package org.pdtoolkit.raft.tracker;
 import org.pdtoolkit.raft.invariant.Invariant;
 
 /**
- * The appends that were sent and not acknowledged yet, as a ring that grows on demand: most groups
- * never come near the limit.
+ * The unacknowledged appends to one peer. The ring buffer grows on demand, because most groups
+ * never approach the limit.
  */
 public final class Inflights {
     private static final int INITIAL_CAPACITY = 8;
 
-    /** Most messages in flight, at least 1. */
+    /** Maximum number of messages in flight, at least 1. */
     private final int countMax;
 
-    /** Bytes from which on the window is full; 0 = no limit. The crossing message still fits. */
+    /** Soft limit on the bytes in flight, which the last message may exceed; 0 for no limit. */
     private final long bytesMax;
 
     private int start;
@@ -27,9 +27,9 @@ public final class Inflights {
     }
 
     /**
-     * Notes a message.
+     * Records a sent message.
      *
-     * @param lastIndex index of its last entry; ascending from call to call
+     * @param lastIndex index of its last entry; must increase with each call
      * @param size payload bytes
      */
     public void add(long lastIndex, long size) {
@@ -44,7 +44,7 @@ public final class Inflights {
         bytes += size;
     }
 
-    /** Forgets all messages whose last index is at most {@code index}. */
+    /** Frees all messages whose last index is at most {@code index}. */
     public void freeUpTo(long index) {
         while (count > 0 && indexes[start] <= index) {
             bytes -= sizes[start];
@@ -68,12 +68,12 @@ public final class Inflights {
         return bytes;
     }
 
-    /** Last index of the message at {@code position} in {@code [0, count)}, oldest first. */
+    /** Returns the last index of the message at {@code position}, where 0 is the oldest. */
     public long indexAt(int position) {
         return indexes[(start + position) % indexes.length];
     }
 
-    /** Forgets everything. */
+    /** Frees all messages. */
     public void reset() {
         start = 0;
         count = 0;

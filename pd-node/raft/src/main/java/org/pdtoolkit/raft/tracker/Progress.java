@@ -4,10 +4,10 @@ import org.pdtoolkit.raft.invariant.Invariant;
 import org.pdtoolkit.raft.quorum.Vote;
 
 /**
- * What a leader knows about one node, itself included.
+ * The leader's replication progress for one node, which may be the leader itself.
  *
- * <p>Invariant: {@code match < next}. {@code match} is the highest index known to be equal there,
- * {@code next} the first one to be sent next. Thread: the owner of the core.
+ * <p>Invariant: {@code match < next}. {@code match} is the highest index known to be replicated on
+ * the node, and {@code next} is the index of the next entry to send. Not thread-safe.
  */
 public final class Progress {
     private final Inflights inflights;
@@ -15,7 +15,7 @@ public final class Progress {
     private long match;
     private long next;
 
-    /** Highest commit index that was put into a message; lowered when that message may be lost. */
+    /** The highest commit index sent to the node. Lowered if that message may have been lost. */
     private long sentCommit;
 
     /** Index of the snapshot being sent; 0 outside of the snapshot state. */
@@ -23,13 +23,16 @@ public final class Progress {
 
     private boolean recentActive;
 
-    /** Set when probe or window allow no more appends; cleared by any sign of the follower. */
+    /**
+     * Set after a probe is sent or when the inflight window is full. Cleared when the follower
+     * responds.
+     */
     private boolean appendsPaused;
 
     private boolean learner;
     private Vote vote = Vote.MISSING;
 
-    /** Newest read position the node has confirmed, see the read index rules. */
+    /** The latest read position that the node has acknowledged. See {@code ReadIndexes}. */
     private long readPosition;
 
     public Progress(long next, int inflightCountMax, long inflightBytesMax) {
@@ -51,12 +54,12 @@ public final class Progress {
         readPosition = other.readPosition;
     }
 
-    /** A twin that takes this one's place when a new configuration is accepted. */
+    /** Returns a copy that replaces this object if a configuration change is accepted. */
     Progress successor() {
         return new Progress(this);
     }
 
-    /** Back to the start of a term: nothing known, except what the node is. */
+    /** Resets the progress for a new term. Only the learner flag is kept. */
     public void reset(long newMatch, long newNext) {
         enter(ProgressState.PROBE);
         match = newMatch;
@@ -67,7 +70,7 @@ public final class Progress {
         readPosition = 0;
     }
 
-    /** Empties the window and clears what belongs to the state being left. */
+    /** Switches to a new state, and clears the inflight window and the fields of the old state. */
     private void enter(ProgressState newState) {
         state = newState;
         appendsPaused = false;
@@ -75,7 +78,10 @@ public final class Progress {
         inflights.reset();
     }
 
-    /** Starts probing, after a snapshot from behind it, else from behind the last match. */
+    /**
+     * Starts probing at the index after the pending snapshot or the match index, whichever is
+     * higher.
+     */
     public void becomeProbe() {
         long snapshotIndex = state == ProgressState.SNAPSHOT ? pendingSnapshot : 0;
         enter(ProgressState.PROBE);
@@ -83,7 +89,7 @@ public final class Progress {
         sentCommit = Math.min(sentCommit, next - 1);
     }
 
-    /** Starts sending ahead from behind the last match. */
+    /** Starts pipelined replication at the index after the match index. */
     public void becomeReplicate() {
         enter(ProgressState.REPLICATE);
         next = match + 1;
@@ -97,16 +103,19 @@ public final class Progress {
         sentCommit = index;
     }
 
-    /** The snapshot was not delivered: probing will start from the last match. */
+    /**
+     * Clears the pending snapshot after a failed delivery, so that probing starts from the match
+     * index.
+     */
     public void forgetPendingSnapshot() {
         pendingSnapshot = 0;
     }
 
     /**
-     * Accounts for an append that leaves now.
+     * Records a sent append.
      *
-     * @param entries how many it carries, may be 0
-     * @param bytes their payload bytes
+     * @param entries the number of entries, which may be 0
+     * @param bytes their payload size
      */
     public void sentEntries(int entries, long bytes) {
         if (state == ProgressState.REPLICATE) {
@@ -123,7 +132,7 @@ public final class Progress {
         }
     }
 
-    /** Whether telling the follower of {@code commit} would be news that it can use. */
+    /** Returns whether sending {@code commit} could advance the follower's commit index. */
     public boolean canBumpCommit(long commit) {
         return commit > sentCommit && sentCommit < next - 1;
     }
@@ -132,7 +141,7 @@ public final class Progress {
         sentCommit = commit;
     }
 
-    /** Takes an acknowledgement up to {@code index}; false if it says nothing new. */
+    /** Records an acknowledgement up to {@code index}. Returns false if it is stale. */
     public boolean maybeUpdate(long index) {
         if (index <= match) {
             return false;
@@ -144,10 +153,10 @@ public final class Progress {
     }
 
     /**
-     * Takes a refusal of the append behind {@code rejected}.
+     * Handles a rejection of the append that followed index {@code rejected}.
      *
-     * @param candidate the last index at which both logs may agree
-     * @return false if the refusal is stale
+     * @param candidate the last index at which the logs may match
+     * @return false if the rejection is stale
      */
     public boolean maybeDecrement(long rejected, long candidate) {
         if (state == ProgressState.REPLICATE) {
@@ -166,7 +175,7 @@ public final class Progress {
         return true;
     }
 
-    /** Whether no append may be sent now. */
+    /** Returns whether sending appends to the node is paused. */
     public boolean isPaused() {
         return state == ProgressState.SNAPSHOT || appendsPaused;
     }
@@ -235,7 +244,7 @@ public final class Progress {
         readPosition = Math.max(readPosition, position);
     }
 
-    /** State, indexes, and every condition that keeps it from moving. */
+    /** Returns the state, the indexes and any condition that throttles replication. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(64);

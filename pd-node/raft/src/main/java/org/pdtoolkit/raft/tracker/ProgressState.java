@@ -4,7 +4,7 @@ package org.pdtoolkit.raft.tracker;
 public enum ProgressState {
     /** One append at a time until the follower's last matching entry is known. */
     PROBE("StateProbe"),
-    /** Appends are sent ahead, as many as the window holds. */
+    /** Appends are pipelined, up to the inflight limit. */
     REPLICATE("StateReplicate"),
     /** Nothing is sent until a snapshot has arrived or failed. */
     SNAPSHOT("StateSnapshot");

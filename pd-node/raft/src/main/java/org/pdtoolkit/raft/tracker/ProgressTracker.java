@@ -10,16 +10,16 @@ import org.pdtoolkit.raft.quorum.VoteResult;
 /**
  * The configuration and one {@link Progress} for each of its nodes.
  *
- * <p>Kept as two parallel arrays in ascending id order: groups have a handful of nodes, so a scan
- * costs less than hashing and the order of every walk is fixed. A membership change builds a new
- * tracker through {@link Builder} and replaces this one.
+ * <p>Uses two parallel arrays in ascending id order. For a few nodes a scan is faster than hashing,
+ * and iteration is deterministic. A membership change replaces the tracker with a new one from a
+ * {@link Builder}.
  */
 public final class ProgressTracker {
     private final Configuration configuration;
     private final IdSet ids;
     private final Progress[] progress;
 
-    // Bound once: these are called for every acknowledgement.
+    // Allocated once, because these functions are used for every acknowledgement.
     private final AckedIndex matches = id -> required(id).match();
     private final AckedIndex readPositions = id -> required(id).readPosition();
     private final Ballot votes = id -> required(id).vote();
@@ -32,7 +32,7 @@ public final class ProgressTracker {
         this.progress = progress;
     }
 
-    /** A tracker without any node. */
+    /** Returns a tracker without nodes. */
     public static ProgressTracker empty() {
         return new ProgressTracker(Configuration.EMPTY, IdSet.EMPTY, new Progress[0]);
     }
@@ -41,12 +41,12 @@ public final class ProgressTracker {
         return configuration;
     }
 
-    /** Number of tracked nodes, learners included. */
+    /** Returns the number of tracked nodes, including learners. */
     public int size() {
         return progress.length;
     }
 
-    /** Id at {@code position} in {@code [0, size)}, ascending. */
+    /** Returns the id at {@code position} in ascending order. */
     public long idAt(int position) {
         return ids.get(position);
     }
@@ -55,7 +55,7 @@ public final class ProgressTracker {
         return progress[position];
     }
 
-    /** Progress of {@code id}, null if it is not tracked. */
+    /** Returns the progress of {@code id}, or null if it is not tracked. */
     public Progress get(long id) {
         for (int i = 0; i < progress.length; i++) {
             if (ids.get(i) == id) {
@@ -65,22 +65,22 @@ public final class ProgressTracker {
         return null;
     }
 
-    /** Highest index that a quorum has acknowledged. */
+    /** Returns the highest index that a quorum has acknowledged. */
     public long committed() {
         return configuration.voters().committedIndex(matches);
     }
 
-    /** Number of reads that a quorum has confirmed. */
+    /** Returns the number of reads that a quorum has confirmed. */
     public long confirmedReads() {
         return configuration.voters().committedIndex(readPositions);
     }
 
-    /** Whether a quorum was heard of since the flags were cleared. */
+    /** Returns whether a quorum has been active since the activity flags were last cleared. */
     public boolean isQuorumActive() {
         return configuration.voters().voteResult(activity) == VoteResult.WON;
     }
 
-    /** Whether {@code id} is the only voter. */
+    /** Returns whether {@code id} is the only voter. */
     public boolean isOnlyVoter(long id) {
         return !configuration.isJoint()
                 && configuration.voters().incoming().size() == 1
@@ -93,7 +93,7 @@ public final class ProgressTracker {
         }
     }
 
-    /** Notes the answer of {@code id}; only the first one counts. */
+    /** Records the vote of {@code id}. Only its first vote counts. */
     public void recordVote(long id, boolean granted) {
         Progress voter = get(id);
         if (voter != null && voter.vote() == Vote.MISSING) {
@@ -101,7 +101,7 @@ public final class ProgressTracker {
         }
     }
 
-    /** Number of nodes other than learners whose answer is {@code vote}. */
+    /** Returns the number of voters whose vote is {@code vote}. */
     public int countVotes(Vote vote) {
         int count = 0;
         for (Progress each : progress) {
@@ -116,7 +116,7 @@ public final class ProgressTracker {
         return configuration.voters().voteResult(votes);
     }
 
-    /** Starts a changed copy; this tracker stays as it is. */
+    /** Returns a builder for a modified copy of this tracker. */
     public Builder change() {
         return new Builder(this);
     }
@@ -127,7 +127,9 @@ public final class ProgressTracker {
         return found;
     }
 
-    /** A tracker under change. Progress objects are copied, so a refused change leaves no trace. */
+    /**
+     * Builds a modified tracker. Progress objects are copied, so a rejected change has no effect.
+     */
     public static final class Builder {
         private IdSet ids;
         private Progress[] progress;
@@ -174,13 +176,15 @@ public final class ProgressTracker {
             progress = copy;
         }
 
-        /** Finishes; the builder must not be used afterwards. */
+        /** Builds the tracker. The builder must not be used afterwards. */
         public ProgressTracker build(Configuration configuration) {
             check(configuration);
             return new ProgressTracker(configuration, ids, progress);
         }
 
-        /** The invariants of {@link Configuration}, and that exactly its nodes are tracked. */
+        /**
+         * Checks the invariants of {@link Configuration}, and that exactly its nodes are tracked.
+         */
         private void check(Configuration configuration) {
             IdSet outgoing = configuration.voters().outgoing();
             IdSet named = configuration.voters().all().union(configuration.learners());
@@ -197,11 +201,14 @@ public final class ProgressTracker {
             }
             for (int i = 0; i < configuration.learnersNext().size(); i++) {
                 long id = configuration.learnersNext().get(i);
-                Invariant.check(outgoing.contains(id), "next learner %x is not leaving", id);
+                Invariant.check(
+                        outgoing.contains(id),
+                        "%x is in learnersNext but is not an outgoing voter",
+                        id);
             }
             Invariant.check(
                     configuration.isJoint() || !configuration.autoLeave(),
-                    "automatic leave outside of a joint configuration");
+                    "autoLeave is set in a non-joint configuration");
         }
 
         private int positionOf(long id) {

@@ -1,5 +1,5 @@
 /**
- * What a leader knows about each node of its group, and the configuration that names them.
+ * The group's configuration and the leader's replication progress for each node.
  *
  * <p>May import {@code quorum} and {@code invariant}. Start with {@link
  * org.pdtoolkit.raft.tracker.ProgressTracker}, then {@link org.pdtoolkit.raft.tracker.Progress}.

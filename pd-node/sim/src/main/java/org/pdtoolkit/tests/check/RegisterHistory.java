@@ -10,24 +10,26 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Calls of any number of clients on one register, and whether an order of them exists that explains
- * all answers (linearizability; the search of Wing and Gong with the memory of Lowe).
+ * A history of concurrent calls on one register, with a linearizability checker (the Wing and Gong
+ * search with Lowe's memoization).
  *
- * <p>Values are numbers chosen by the writers, each written once; {@link #ABSENT} is the register
- * without a value, which it has at first. Thread: one.
+ * <p>Writers choose the values, and each value is written once. The register starts as {@link
+ * #ABSENT}. Not thread-safe.
  */
 public final class RegisterHistory {
     public static final int ABSENT = 0;
 
-    /** For {@code requires}: whatever there is. For {@code leaves}: what was there. */
+    /** As {@code requires}, matches any value. As {@code leaves}, keeps the value unchanged. */
     public static final int ANY = -1;
 
-    /** End of a call whose answer never came: it may take effect at any time, or never. */
+    /**
+     * The end time of a call without a response. Such a call may take effect at any time, or never.
+     */
     public static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * @param requires value that the register had when the call took effect
-     * @param leaves value that it had after that
+     * @param requires the register's value before the call took effect
+     * @param leaves the register's value afterwards
      */
     private record Call(long start, long end, int requires, int leaves) {
         boolean known() {
@@ -35,7 +37,7 @@ public final class RegisterHistory {
         }
     }
 
-    /** Begin or end of a call, in a list ordered by time. */
+    /** The start or end of a call, as a node in a list ordered by time. */
     private static final class Point {
         private final int call;
         private final boolean begin;
@@ -71,17 +73,20 @@ public final class RegisterHistory {
 
     private final List<Call> calls = new ArrayList<>();
 
-    /** A read, or a refused compare-and-set that shows the value. */
+    /** Records a read, or a failed compare-and-set that returned the current value. */
     public void read(long start, long end, int value) {
         calls.add(new Call(start, end, value, ANY));
     }
 
-    /** A write; {@link #NEVER} for one without an answer. */
+    /** Records a write. Pass {@link #NEVER} as the end if there was no response. */
     public void write(long start, long end, int value) {
         calls.add(new Call(start, end, ANY, value));
     }
 
-    /** A compare-and-set that took place; {@link #NEVER} for one without an answer. */
+    /**
+     * Records a successful compare-and-set. Pass {@link #NEVER} as the end if there was no
+     * response.
+     */
     public void compareAndSet(long start, long end, int expected, int value) {
         calls.add(new Call(start, end, expected, value));
     }
@@ -90,7 +95,7 @@ public final class RegisterHistory {
         return calls.size();
     }
 
-    /** Whether some order of the calls, true to real time, explains every answer. */
+    /** Returns whether some order of the calls respects real time and explains every response. */
     public boolean isLinearizable() {
         List<Call> relevant = relevant();
         long open = relevant.stream().filter(Call::known).count();
@@ -118,7 +123,7 @@ public final class RegisterHistory {
                 }
                 continue;
             }
-            // The end of a call that has not taken effect: an earlier choice was wrong.
+            // Reached the end of a call that is not linearized yet, so backtrack.
             if (choices.isEmpty()) {
                 return false;
             }
@@ -140,8 +145,8 @@ public final class RegisterHistory {
     }
 
     /**
-     * Without the calls that nobody can miss: those without an answer whose value no client saw.
-     * The next call that depends on the value cannot follow them directly.
+     * Returns the calls, except those without a response whose value no client observed. No other
+     * call can depend on those.
      */
     private List<Call> relevant() {
         Set<Integer> required = new HashSet<>(List.of(ABSENT));
@@ -159,7 +164,7 @@ public final class RegisterHistory {
             points.add(begin);
             points.add(begin.end);
         }
-        // Calls that touch in one instant count as concurrent: begins first.
+        // Sort starts before ends, so that calls with a common instant count as concurrent.
         points.sort(
                 Comparator.<Point>comparingLong(point -> point.time)
                         .thenComparing(point -> !point.begin));

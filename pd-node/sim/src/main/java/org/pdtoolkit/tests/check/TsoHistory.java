@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Timestamps that one client received, call by call.
+ * The timestamps that one client received, by call.
  *
- * <p>Thread: one writer; reading after it has stopped.
+ * <p>Thread: one writer. Read only after the writer has stopped.
  */
 public final class TsoHistory {
     private long[] started = new long[1024];
@@ -18,12 +18,12 @@ public final class TsoHistory {
     private int size;
 
     /**
-     * Adds an answered call.
+     * Records a successful call.
      *
-     * @param startNanos monotonic time before the request left
-     * @param endNanos monotonic time after the answer came
-     * @param first smallest timestamp of the answer
-     * @param last largest one
+     * @param startNanos monotonic time before the request was sent
+     * @param endNanos monotonic time after the response arrived
+     * @param first the smallest timestamp in the response
+     * @param last the largest timestamp in the response
      */
     public void add(long startNanos, long endNanos, long first, long last) {
         if (size == started.length) {
@@ -43,7 +43,7 @@ public final class TsoHistory {
         return size;
     }
 
-    /** Timestamps in all answers. */
+    /** Returns the total number of timestamps received. */
     public long timestamps() {
         long sum = 0;
         for (int i = 0; i < size; i++) {
@@ -52,7 +52,10 @@ public final class TsoHistory {
         return sum;
     }
 
-    /** Longest time between two answers of which one lies in {@code [from, until]}, nanoseconds. */
+    /**
+     * Returns the longest gap between two responses that overlaps {@code [from, until]}, in
+     * nanoseconds.
+     */
     public long longestGapNanos(long from, long until) {
         long longest = 0;
         for (int i = 1; i < size; i++) {
@@ -67,8 +70,8 @@ public final class TsoHistory {
     private record Call(long start, long end, long first, long last) {}
 
     /**
-     * Looks for what must not be: a timestamp given out twice, or one not greater than a timestamp
-     * whose answer had arrived before this call began.
+     * Finds timestamps that were issued twice, or that are not greater than a timestamp received
+     * before the call began.
      *
      * @return one line per violation, at most twenty
      */

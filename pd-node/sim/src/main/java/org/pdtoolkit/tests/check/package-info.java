@@ -1,4 +1,4 @@
 /**
- * Checkers over recorded histories: what clients saw decides whether the servers kept a promise.
+ * Checkers that verify the servers' consistency guarantees against histories recorded by clients.
  */
 package org.pdtoolkit.tests.check;

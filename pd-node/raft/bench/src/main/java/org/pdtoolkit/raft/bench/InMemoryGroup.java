@@ -13,7 +13,7 @@ import org.pdtoolkit.raft.Ready;
 import org.pdtoolkit.raft.Role;
 import org.pdtoolkit.raft.Snapshot;
 
-/** Nodes that hand each other their messages at once; node 1 leads. */
+/** A group of nodes with immediate in-memory message delivery. Node 1 is the leader. */
 final class InMemoryGroup {
     private static final int KEPT_ENTRIES = 1024;
     private static final long FIRST_INDEX = 2;
@@ -46,7 +46,7 @@ final class InMemoryGroup {
         }
     }
 
-    /** Returns how many messages that took. */
+    /** Replicates {@code count} entries and returns the number of messages delivered. */
     long replicate(byte[] data, int count) {
         for (int i = 0; i < count; i++) {
             nodes.get(0).propose(data);
@@ -56,7 +56,7 @@ final class InMemoryGroup {
         return steps;
     }
 
-    /** Last index that every node has applied. */
+    /** Returns the last index that every node has applied. */
     long applied() {
         long applied = Long.MAX_VALUE;
         for (RaftNode node : nodes) {
@@ -82,7 +82,10 @@ final class InMemoryGroup {
             }
         }
         if (applied() != nodes.get(0).lastIndex()) {
-            throw new IllegalStateException("applied " + applied() + ", not all");
+            throw new IllegalStateException(
+                    "replication stopped at applied index "
+                            + applied()
+                            + ", before the end of the leader's log");
         }
         return steps;
     }

@@ -16,9 +16,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What the core alone costs: three nodes in one thread, their storages in memory, no network. One
- * operation is one entry of 256 bytes, applied by all three. The entry's own bytes are shared and
- * not allocated anew.
+ * Measures the core alone: three nodes on one thread, with in-memory storage and no network. One
+ * operation is one 256-byte entry applied by all three nodes. All entries share one payload array.
  */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -29,7 +28,7 @@ public class ReplicationBenchmark {
     private static final int BATCH = 64;
     private static final byte[] ENTRY = new byte[256];
 
-    /** The group, the same for all iterations of a fork. */
+    /** The group, which all iterations of a fork share. */
     @State(Scope.Thread)
     public static class Replicated {
         private InMemoryGroup group;
@@ -40,21 +39,21 @@ public class ReplicationBenchmark {
         }
     }
 
-    /** Messages that nodes took, as a second rate. */
+    /** Counts delivered messages as a secondary metric. */
     @AuxCounters(AuxCounters.Type.OPERATIONS)
     @State(Scope.Thread)
     public static class Counted {
         public long steps;
     }
 
-    /** Each entry waits for the one before it. */
+    /** Proposes each entry after the previous one is applied. */
     @Benchmark
     public long oneByOne(Replicated replicated, Counted counted) {
         counted.steps += replicated.group.replicate(ENTRY, 1);
         return replicated.group.applied();
     }
 
-    /** 64 entries are proposed, one call each, before the group goes on. */
+    /** Proposes 64 entries, one per call, before any message is delivered. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public long inBatchesOf64(Replicated replicated, Counted counted) {
