@@ -12,7 +12,10 @@ import org.pdtoolkit.member.start.CompactionPolicy;
 class AutoCompactorTest {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
-    /** Runs a day of minutes, revision = minute, and lists "minute:target". */
+    /**
+     * Simulates one day with one revision per minute, and returns each compaction as
+     * "minute:target".
+     */
     private static List<String> day(CompactionPolicy policy, int leadsFromMinute) {
         AutoCompactor compactor = new AutoCompactor(policy, 0);
         List<String> done = new ArrayList<>();

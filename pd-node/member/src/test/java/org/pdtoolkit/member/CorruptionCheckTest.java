@@ -23,7 +23,10 @@ import org.pdtoolkit.storage.Storage;
 class CorruptionCheckTest {
     @TempDir Path directory;
 
-    /** Changes the last byte of the last value, checksums of the storage and all. */
+    /**
+     * Changes the last byte of the last value through the storage API, so that its checksums stay
+     * valid.
+     */
     private static void plantDifference(Path dataDir) {
         try (Storage storage = StorageChoice.of("file").open(dataDir)) {
             OrderedStore store = storage.ordered();
@@ -69,7 +72,7 @@ class CorruptionCheckTest {
             put(cluster.leader(), "meanwhile", "v");
             long before = cluster.leader().appliedIndex();
             NodeRuntime back = cluster.start(name);
-            // A question and three answers.
+            // Wait for one HASH_ASK entry and three HASH_TELL entries.
             cluster.await(() -> back.appliedIndex() >= before + 4);
             cluster.settle();
             cluster.nodes().forEach(node -> assertEquals(List.of(), alarms(node)));

@@ -11,14 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.member.start.ForcedCluster;
 
-/** The flag acts once, and can be used for a second disaster. */
+/**
+ * Tests that force-new-cluster takes effect only once, and can be reused after a second quorum
+ * loss.
+ */
 @Tag("slow")
 class ForceNewClusterTest {
     @TempDir Path directory;
 
     private TestCluster cluster;
 
-    /** m1 was forced, m2 has joined since, and both are stopped. */
+    /** Forces a new cluster on m1, adds m2, and stops both. */
     @BeforeEach
     void forceAndGrow() throws Exception {
         cluster = new TestCluster(directory, 1, 10_000);

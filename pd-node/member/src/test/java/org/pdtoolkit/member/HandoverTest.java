@@ -19,7 +19,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
-/** Leadership moves because somebody wants it to: no write through a member that stays fails. */
+/** Tests that a planned leader change fails no write sent through a remaining member. */
 @Timeout(120)
 @Tag("slow")
 class HandoverTest {
@@ -27,7 +27,7 @@ class HandoverTest {
 
     @TempDir Path directory;
 
-    /** Writes through one member, several at a time, each as soon as the one before is done. */
+    /** Keeps several concurrent writes in flight through one member. */
     private static final class Load {
         private final NodeRuntime node;
         private final String name;
@@ -71,7 +71,7 @@ class HandoverTest {
             write(writer, number + 1, end);
         }
 
-        /** Waits until it has gone on for a while. */
+        /** Waits until more writes have completed. */
         void awaitMore(TestCluster cluster) throws Exception {
             int before = written.get();
             cluster.await(() -> written.get() > before + 5 * WRITERS);

@@ -34,7 +34,9 @@ import org.pdtoolkit.kv.group.MemberChanges.Changed;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.NodeStartException;
 
-/** Members come and go; the checks of their health are off except where they are the topic. */
+/**
+ * Tests adding, promoting and removing members. Health checks are off unless a test covers them.
+ */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class MembershipChangeTest {
@@ -166,7 +168,7 @@ class MembershipChangeTest {
         cluster.close();
     }
 
-    /** It was down when it was removed: the others tell it. */
+    /** A member that was down during its removal learns of it from its peers. */
     @Test
     void aMemberRemovedInItsAbsenceIsToldSo() throws Exception {
         TestCluster cluster = TestCluster.started(directory);
@@ -181,7 +183,7 @@ class MembershipChangeTest {
         cluster.close();
     }
 
-    /** All whom it knew are gone when it comes back; the members it has never heard of lead. */
+    /** The member restarts after all the peers that it knew have been replaced. */
     @Test
     void aMemberThatMissedAllChangesFindsItsClusterAgain() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 2, 10_000)) {
@@ -209,10 +211,7 @@ class MembershipChangeTest {
         }
     }
 
-    /**
-     * The core takes one at a time; the others wait for their turn, whichever member passed them
-     * on.
-     */
+    /** The core accepts one change at a time. The others must wait, even if they were forwarded. */
     @Test
     void changesAtTheSameTimeAllTakePlace() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
@@ -273,7 +272,7 @@ class MembershipChangeTest {
                     KvError.MEMBER_NOT_FOUND,
                     error(node.members().update(5, List.of("http://127.0.0.1:1"))));
             assertEquals(KvError.NOT_LEARNER, error(node.members().promote(id(node))));
-            // The last voter: nobody could change anything ever after.
+            // Removing the last voter would make any further change impossible.
             assertEquals(KvError.NOT_ENOUGH_STARTED, error(node.members().remove(id(node))));
             assertEquals(1, get(node.members().list(true)).size());
         }
@@ -323,12 +322,12 @@ class MembershipChangeTest {
             cluster.await(() -> member(node, "m1") != null);
             assertEquals(KvError.NOT_ENOUGH_STARTED, error(node.members().remove(id(node))));
             Changed second = added(cluster, node, "m2", false);
-            // Two voters, one of them not started: a third could cost the quorum.
+            // One of the two voters has not started, so adding a third could lose the quorum.
             List<String> third = List.of("http://127.0.0.1:1");
             assertEquals(KvError.NOT_ENOUGH_STARTED, error(node.members().add(third, false)));
             cluster.join("m2", second);
             cluster.await(() -> member(node, "m2") != null);
-            // Both are started, but the connection is younger than five seconds.
+            // Both voters have started, but they have been connected for less than five seconds.
             assertEquals(KvError.UNHEALTHY, error(node.members().add(third, false)));
         }
     }
@@ -346,7 +345,8 @@ class MembershipChangeTest {
         for (NodeRuntime node : cluster.nodes()) {
             cluster.stop(cluster.nameOf(node));
         }
-        // Longer than the test waits: the only voter has nobody to wait for.
+        // The timeout exceeds the test's wait, so the only voter must campaign without waiting for
+        // it.
         cluster.electionTicks(name, 2_000);
         NodeRuntime alone = cluster.force(name);
         cluster.await(() -> TestCluster.leads(alone));

@@ -36,7 +36,7 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
-/** Members that stop, come back, come back with nothing, or with what is not theirs. */
+/** Tests restarting members with their own data dir, an empty one, or the wrong configuration. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class NodeRestartTest {
@@ -117,7 +117,8 @@ class NodeRestartTest {
             assertEquals(leader.consensus().members(), back.consensus().members());
             cluster.settle();
 
-            // It is a full member again: it can lead, and start from what it was sent.
+            // The member is fully functional again: it can lead, and can restart from the received
+            // snapshot.
             get(cluster.leader().consensus().transferLeader(back.consensus().memberId()));
             put(back, "after", "the snapshot");
             cluster.stop(name);
@@ -172,7 +173,7 @@ class NodeRestartTest {
                                     .noneMatch(m -> m.clientUrls().isEmpty()));
             List.of("m1", "m2", "m3").forEach(cluster::stop);
             delete(cluster.dataDir("m1"));
-            cluster.start("m1"); // nobody answers its question
+            cluster.start("m1"); // no peer is up to respond to its probe
             cluster.start("m2");
             Throwable reason = cluster.awaitFatal();
             assertTrue(reason instanceof NodeStartException, reason.toString());
@@ -259,12 +260,12 @@ class NodeRestartTest {
             cluster.stop(cluster.nameOf(follower));
         }
         assertFalse(ourThreads().isEmpty());
-        // No member can answer these any more: no quorum.
+        // These requests cannot complete because there is no quorum.
         CompletableFuture<?> put = last.kv().put(Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY));
         CompletableFuture<?> read = last.kv().range(Op.Range.of(Bytes.utf8("k")));
         long self = last.consensus().memberId();
         cluster.close();
-        // The put may have been refused already, if the leader had noticed.
+        // The put may already have failed if the leader noticed the lost quorum.
         Set<KvError> ends = Set.of(KvError.STOPPED, KvError.NO_LEADER);
         assertTrue(ends.contains(error(put)));
         assertEquals(KvError.STOPPED, error(read));

@@ -33,13 +33,13 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.kv.group.Member;
 
-/** Three members in one JVM that do their work. */
+/** Tests the normal operation of three members in one JVM. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class NodeRuntimeTest {
     @TempDir Path directory;
 
-    /** Keeps the events of a watch as {@code TYPE key=value@revision}. */
+    /** Records the events of a watch as {@code TYPE key=value@revision}. */
     private static final class Recorder implements WatchListener {
         final List<String> events = Collections.synchronizedList(new ArrayList<>());
         final CompletableFuture<Long> deleted = new CompletableFuture<>();
@@ -69,7 +69,9 @@ class NodeRuntimeTest {
         return recorder;
     }
 
-    /** A fence rests on what the least patient voter promises, not on the leader's own timeout. */
+    /**
+     * The fence depends on the shortest promise among the voters, not on the leader's own timeout.
+     */
     @Test
     void theFenceEndsWithTheShortestPromise() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3, 10_000)) {
@@ -87,7 +89,7 @@ class NodeRuntimeTest {
         }
     }
 
-    /** As when one call deletes very many keys: renewals wait until it is applied. */
+    /** A slow entry, such as a large range delete, delays lease renewals until it is applied. */
     @Test
     void aLeaseOutlivesAnEntryThatTakesLonger() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1, 10_000)) {
@@ -101,7 +103,7 @@ class NodeRuntimeTest {
         }
     }
 
-    /** Returns once the apply thread has begun to rest for longer than the lease lives. */
+    /** Blocks the apply thread for longer than the lease's TTL, and returns once it is blocked. */
     private static CompletableFuture<Void> holdUpApplying(ReplicatedKv kv, long lease)
             throws Exception {
         Thread test = Thread.currentThread();
@@ -109,7 +111,7 @@ class NodeRuntimeTest {
             CompletableFuture<Boolean> held = new CompletableFuture<>();
             Runnable rest =
                     () -> {
-                        // After a put that is done already, this runs on the test's thread.
+                        // If the put has already completed, this callback runs on the test thread.
                         held.complete(Thread.currentThread() != test);
                         if (held.join()) {
                             LockSupport.parkNanos(4_000_000_000L);
@@ -207,7 +209,7 @@ class NodeRuntimeTest {
             long term = leader.consensus().term();
             assertEquals(KvError.TIMEOUT, error(leader.consensus().transferLeader(goneId)));
             cluster.settle();
-            // The order may still lie in a socket; the term it belongs to is over.
+            // The term must advance, because a TimeoutNow message may still be in a socket buffer.
             assertTrue(cluster.leader().consensus().term() > term);
         }
     }
@@ -249,7 +251,7 @@ class NodeRuntimeTest {
             long renewed = System.nanoTime();
             long gone = get(recorder.deleted);
             long millis = TimeUnit.NANOSECONDS.toMillis(gone - renewed);
-            // The renewal is a little older than the instant at which its answer was seen.
+            // The renewal took effect slightly before its response arrived.
             assertTrue(millis > ttl * 1_000 - 500, "gone after " + millis + " ms of " + ttl + " s");
             assertNull(read(leader, "leased"));
             assertEquals("stays", read(follower, "other"));

@@ -20,12 +20,13 @@ import org.pdtoolkit.member.loop.Envelope;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeStartException;
 
-/** What the runtime writes into log entries, member records and the log's first record. */
+/** Tests the encoding of log entries, member records and the identity record. */
 class RecordCodecsTest {
     private static String text(SplittableRandom random) {
         StringBuilder text = new StringBuilder();
         for (int i = random.nextInt(20); i > 0; i--) {
-            // With the code points that modified UTF-8 treats its own way: 0, and beyond the BMP.
+            // Include the code points that modified UTF-8 encodes differently: 0 and those beyond
+            // the BMP.
             text.appendCodePoint(random.nextInt(3) == 0 ? 0x1F600 : random.nextInt(0x700));
         }
         return text.toString();

@@ -41,12 +41,12 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
 
-/** Members in this JVM: real sockets on loopback, real files, the real threads. */
+/** Runs members in this JVM with real loopback sockets, files and threads. */
 final class TestCluster implements AutoCloseable {
     static final String TOKEN = "test-cluster";
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
-    /** Longer than any test: only the comparison after a start. */
+    /** Longer than any test, so that only the corruption check after a restart runs. */
     private static final long CORRUPT_CHECK_MILLIS = 600_000;
 
     private static final int PATIENCE_SECONDS = 20;
@@ -59,7 +59,7 @@ final class TestCluster implements AutoCloseable {
     private final Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     private final Map<String, NodeRuntime> nodes = new LinkedHashMap<>();
 
-    /** What made a member give up; must stay empty. */
+    /** Election timeouts in ticks that override the default, by member name. */
     private final Map<String, Integer> electionTicks = new HashMap<>();
 
     private ReconfigurationRules reconfiguration = new ReconfigurationRules(false, 1);
@@ -86,7 +86,7 @@ final class TestCluster implements AutoCloseable {
         founders = Map.copyOf(urls);
     }
 
-    /** An address for a member that may start later, and its peer URLs. */
+    /** Reserves an address for a member that may start later, and returns its peer URLs. */
     List<String> reserve(String name) {
         InetSocketAddress address = freeAddress();
         addresses.put(name, address);
@@ -94,7 +94,7 @@ final class TestCluster implements AutoCloseable {
         return urls.get(name);
     }
 
-    /** Starts a member that the cluster has been told of. */
+    /** Starts a member that has been added to the cluster. */
     NodeRuntime join(String name, MemberChanges.Changed added) throws BindException {
         long clusterId = nodes().get(0).raftClusterId();
         ColdStart coldStart =
@@ -102,7 +102,7 @@ final class TestCluster implements AutoCloseable {
         return start(name, coldStart);
     }
 
-    /** How the members judge changes, from their next start. */
+    /** Sets the limits on membership changes, effective from each member's next start. */
     void reconfiguration(ReconfigurationRules rules) {
         reconfiguration = rules;
     }
@@ -132,7 +132,7 @@ final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Another election timeout for that member, from its next start. */
+    /** Overrides a member's election timeout, effective from its next start. */
     void electionTicks(String name, int ticks) {
         electionTicks.put(name, ticks);
     }
@@ -159,7 +159,7 @@ final class TestCluster implements AutoCloseable {
         return directory.resolve(name);
     }
 
-    /** Starts a member as the only one of its cluster. */
+    /** Starts a member with force-new-cluster. */
     NodeRuntime force(String name) throws BindException {
         ColdStart none =
                 () -> {
@@ -261,7 +261,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** The member that leads, once a quorum has confirmed it. */
+    /** Returns the leader, once a quorum has confirmed it. */
     NodeRuntime leader() throws Exception {
         await(() -> nodes().stream().anyMatch(TestCluster::leads));
         return nodes().stream().filter(TestCluster::leads).findFirst().orElseThrow();
@@ -281,7 +281,7 @@ final class TestCluster implements AutoCloseable {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     }
 
-    /** Waits for a condition, looking again after each answer of the group. */
+    /** Waits for a condition, rechecking it after each response from the group. */
     void await(BooleanSupplier condition) throws Exception {
         long deadline = deadline();
         while (!condition.getAsBoolean()) {
@@ -297,7 +297,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until a member gives up, and returns its reason. */
+    /** Waits until a member reports a fatal error, and returns that error. */
     Throwable awaitFatal() throws InterruptedException {
         Throwable reason = fatal.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertNotNull(reason, "no member gives up");
@@ -313,12 +313,12 @@ final class TestCluster implements AutoCloseable {
         return get(node.kv().put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value))));
     }
 
-    /** Value by a linearizable read through that member, {@code null} if there is none. */
+    /** Returns the value from a linearizable read through the member, or {@code null}. */
     static String read(NodeRuntime node, String key) throws Exception {
         return value(get(node.kv().range(Op.Range.of(Bytes.utf8(key)))).first());
     }
 
-    /** Value as that member has it now, asking no other member. */
+    /** Returns the value from a local read on the member. */
     static String local(NodeRuntime node, String key) throws Exception {
         ReplicatedKv kv = node.kv();
         return value(get(kv.range(Op.Range.of(Bytes.utf8(key)).asSerializable())).first());

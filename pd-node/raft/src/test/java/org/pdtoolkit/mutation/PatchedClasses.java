@@ -23,13 +23,13 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * The product with pieces of its source replaced, and the tests on top of it, in a class loader of
- * their own. So a planted bug needs no switch that production code would have to carry.
+ * Loads the production classes with patched source, together with their tests, in a separate class
+ * loader. Tests can thus inject a bug without a switch in production code.
  */
 public final class PatchedClasses extends ClassLoader {
     /**
-     * @param file source, from the working directory
-     * @param text occurs exactly once in it
+     * @param file the source file, relative to the working directory
+     * @param text must occur exactly once in the file
      */
     public record Patch(Path file, String text, String replacement) {}
 
@@ -37,8 +37,8 @@ public final class PatchedClasses extends ClassLoader {
     private final Map<String, byte[]> compiled = new HashMap<>();
 
     /**
-     * @param prefix of the names of all classes to be loaded anew: product and tests, since they
-     *     share packages and have to come from one loader to see each other's parts
+     * @param prefix the name prefix of all classes to reload. It covers production and test
+     *     classes, because package-private access requires the same class loader
      */
     public PatchedClasses(String prefix, List<Patch> patches) {
         super(PatchedClasses.class.getClassLoader());
@@ -97,14 +97,14 @@ public final class PatchedClasses extends ClassLoader {
             return text;
         }
 
-        // The place in the tree is not looked at: the package is in the text.
+        // Accept any file name, because the source declares its package.
         @Override
         public boolean isNameCompatible(String simpleName, Kind kind) {
             return true;
         }
     }
 
-    /** Keeps the compiled classes. */
+    /** Keeps the compiled classes in memory. */
     private final class Output extends ForwardingJavaFileManager<JavaFileManager> {
         Output(JavaCompiler compiler) {
             super(compiler.getStandardFileManager(null, null, null));
@@ -154,7 +154,7 @@ public final class PatchedClasses extends ClassLoader {
         return defineClass(name, bytes, 0, bytes.length);
     }
 
-    /** A class of the product or of its tests, by its name below the prefix. */
+    /** Returns a production or test class by its name relative to the prefix. */
     public Class<?> named(String name) {
         try {
             return loadClass(prefix + name);
@@ -164,8 +164,8 @@ public final class PatchedClasses extends ClassLoader {
     }
 
     /**
-     * Calls a static method of a class that {@link #named} finds, with this loader as the one of
-     * the thread.
+     * Calls a static method of a {@link #named} class, with this loader as the context class
+     * loader.
      */
     public Object call(String type, String method, Object... arguments) {
         Thread thread = Thread.currentThread();

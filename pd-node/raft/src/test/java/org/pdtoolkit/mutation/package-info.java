@@ -1,2 +1,2 @@
-/** Runs tests on the product with a bug planted in its sources; for the tests of all modules. */
+/** Mutation testing for all modules: runs tests against production code with an injected bug. */
 package org.pdtoolkit.mutation;

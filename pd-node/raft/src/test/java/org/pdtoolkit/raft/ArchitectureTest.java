@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** What a pure core must not know. */
+/** Checks that the core has no dependencies on I/O, threads, clocks or randomness. */
 class ArchitectureTest {
     private static final String ROOT = "org.pdtoolkit.raft";
 

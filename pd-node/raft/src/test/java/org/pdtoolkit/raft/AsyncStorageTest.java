@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Storage threads that answer late. */
+/** Tests asynchronous storage writes with delayed responses. */
 class AsyncStorageTest {
     private final Solo solo = Solo.of(3, options -> options.asyncStorageWrites(true));
 
@@ -21,7 +21,7 @@ class AsyncStorageTest {
                 .build();
     }
 
-    /** The one message of this type in the next Ready. */
+    /** Returns the only message of this type in the next Ready. */
     private Message next(MessageType type) {
         return Solo.only(type, solo.node.ready().messages()).get(0);
     }
@@ -40,7 +40,8 @@ class AsyncStorageTest {
         solo.node.step(append(4, 0, 0, Solo.entries(1, 1)));
         Message third = next(MessageType.STORAGE_APPEND);
         Unstable unstable = solo.node.raft().log().unstable();
-        // The second write is still queued: 1/1 will be overwritten on disk before it is back.
+        // The second write is still queued, so 1/1 will be overwritten on disk before it is written
+        // again.
         solo.node.step(answer(first));
         assertEquals(1, unstable.count());
         solo.storage.append(third.entries());
@@ -104,7 +105,8 @@ class AsyncStorageTest {
         Snapshot snapshot = new Snapshot(9, 2, later, new byte[0]);
         solo.node.step(
                 Message.builder(MessageType.SNAP).from(2).to(1).term(2).snapshot(snapshot).build());
-        // The application comes to the entry only now; it must meet the membership of its time.
+        // The application applies the entry only now, and must see the configuration before the
+        // snapshot.
         ConfState then = solo.node.applyConfChange(change);
         assertEquals(List.of(1L, 2L, 3L), then.voters());
         assertEquals(List.of(4L), then.learners());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leases, stepping down, and the nodes that would be stuck without a word. */
+/** Tests check-quorum: leader leases, stepping down, and freeing stuck nodes. */
 class CheckQuorumTest {
     private final Group group = new Group(3, options -> options.preVote(false));
 
@@ -90,7 +90,8 @@ class CheckQuorumTest {
 
     @Test
     void aRestartedGroupWithPreVoteElectsThoughOneNodeRanAhead() {
-        // Case 3 of the stuck nodes: a long term with a short log, the others the other way round.
+        // The third stuck-node scenario: one node has a higher term and a shorter log than the
+        // others.
         Group mixed = new Group(3, options -> options.preVote(false).checkQuorum(false));
         mixed.elect(1);
         mixed.isolate(3);

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold over all nodes and all history of a group, crashes included. Fed with everything
- * that nodes persist, send and apply; throws at the first contradiction.
+ * Checks the safety invariants across all nodes of a group and across crashes. Observes everything
+ * that the nodes persist, send and apply, and throws at the first violation.
  */
 final class ClusterCheck {
     private record Position(long term, long index) {}
@@ -33,7 +33,7 @@ final class ClusterCheck {
         }
     }
 
-    /** I1, I2, I4, I9: after every call to a node. */
+    /** Checks I1, I2, I4 and I9 after every call to a node. */
     void onState(RaftNode node) {
         if (node.role() != Role.LEADER) {
             return;
@@ -54,7 +54,7 @@ final class ClusterCheck {
         }
     }
 
-    /** I9: at most one change of the membership is on its way. */
+    /** Checks I9: at most one membership change is pending. */
     private static void onGrown(RaftNode node) {
         RaftLog log = node.raft().log();
         long from = Math.max(log.applied() + 1, log.firstIndex());
@@ -81,12 +81,12 @@ final class ClusterCheck {
                 node.id());
     }
 
-    /** I11: the proposer was told that {@code data}, which is like no other, is lost. */
+    /** Records for I11 that the proposal with this unique data was reported as dropped. */
     void onDropped(byte[] data) {
         dropped.add(ByteBuffer.wrap(data));
     }
 
-    /** I3, I11: entries as they are written, with the term of the one before the first. */
+    /** Checks I3 and I11 for written entries, given the term of the preceding entry. */
     void onWrite(long termBefore, List<Entry> entries) {
         long previous = termBefore;
         for (Entry entry : entries) {
@@ -105,7 +105,7 @@ final class ClusterCheck {
         }
     }
 
-    /** I6: votes as they become durable. */
+    /** Checks I6 for a persisted vote. */
     void onHardState(long node, HardState state) {
         if (state.vote() != 0) {
             onVote(node, state.term(), state.vote());
@@ -113,9 +113,9 @@ final class ClusterCheck {
     }
 
     /**
-     * I6, I7: messages as they leave. An acknowledgement of an earlier term may speak of entries
-     * that a later leader replaced in the same Ready; whoever led that earlier term cannot commit
-     * them, since the later leader would have had them.
+     * Checks I6 and I7 for a sent message. Acknowledgements of an earlier term are exempt, because
+     * a later leader may have replaced their entries in the same Ready. The earlier leader cannot
+     * commit those entries, or the later leader would have had them.
      */
     void onSend(Message message, MemoryStorage storage) {
         if (message.type() == MessageType.VOTE_RESP && !message.reject()) {
@@ -137,7 +137,7 @@ final class ClusterCheck {
         require(before == null || before == vote, "I6 two votes in one term", node, term, vote);
     }
 
-    /** I5: an entry as it is applied; returns the hash of all up to it. */
+    /** Checks I5 for an applied entry, and returns the hash of the log up to that entry. */
     long onApply(Entry entry, long hashBefore) {
         Entry before = applied.putIfAbsent(entry.index(), entry);
         require(
@@ -150,7 +150,7 @@ final class ClusterCheck {
         return hash;
     }
 
-    /** I5: a snapshot counts as the prefix it stands for. */
+    /** Checks I5 for a snapshot, which must match an applied prefix of the log. */
     void onSnapshot(Snapshot snapshot, long hash) {
         Long known = hashes.get(snapshot.index());
         require(known != null && known == hash, "I5 a snapshot is no applied prefix", snapshot);
@@ -162,8 +162,8 @@ final class ClusterCheck {
     }
 
     /**
-     * I5, I9: the membership from the change at {@code index} on. Before the first one known here,
-     * nodes that join and nodes that were there differ: the latter know it from the beginning.
+     * Checks I5 and I9 for the configuration after the change at {@code index}. Skips changes up to
+     * the first recorded one, for which joining nodes legitimately differ from the initial nodes.
      */
     void onConfiguration(long index, ConfState confState) {
         if (!configurations.isEmpty() && index <= configurations.firstKey()) {
@@ -185,7 +185,10 @@ final class ClusterCheck {
         }
     }
 
-    /** Tries all: no set is a quorum of {@code one} while all others are one of {@code other}. */
+    /**
+     * Checks by brute force that every quorum of {@code one} intersects every quorum of {@code
+     * other}.
+     */
     private static boolean everyQuorumMeets(ConfState one, ConfState other) {
         Set<Long> all = new TreeSet<>(one.voters());
         all.addAll(one.votersOutgoing());
@@ -214,12 +217,14 @@ final class ClusterCheck {
         return 2 * count > voters.size();
     }
 
-    /** I8: a read must see all that was applied anywhere when it was requested. */
+    /**
+     * Checks I8: a read must include every entry that any node had applied when it was requested.
+     */
     void onRead(long index, long appliedAtRequest) {
         require(index >= appliedAtRequest, "I8 stale read", index, appliedAtRequest);
     }
 
-    /** Last index applied by anybody, ever. */
+    /** Returns the highest index that any node has ever applied. */
     long lastApplied() {
         return applied.isEmpty() ? 0 : applied.lastKey();
     }

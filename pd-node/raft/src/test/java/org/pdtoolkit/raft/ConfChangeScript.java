@@ -6,7 +6,7 @@ import org.pdtoolkit.raft.confchange.Changer;
 import org.pdtoolkit.raft.confchange.ConfChangeException;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** Runs the commands of a script on a configuration alone. */
+/** Runs the commands of a confchange script against a configuration, without a node. */
 final class ConfChangeScript {
     private ProgressTracker tracker = ProgressTracker.empty();
     private long lastIndex;

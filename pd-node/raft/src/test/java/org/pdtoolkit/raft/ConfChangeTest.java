@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The encoding of membership changes, and sizes of entries. */
+/** Tests the encoding of membership changes and the size of entries. */
 class ConfChangeTest {
     private static byte[] bytes(String hex) {
         return HexFormat.of().parseHex(hex);
@@ -100,7 +100,7 @@ class ConfChangeTest {
                 try {
                     ConfChange.decode(entry(type, data));
                 } catch (IllegalArgumentException e) {
-                    // The only way to refuse.
+                    // This is the only exception allowed for invalid input.
                 }
             }
         }

@@ -3,7 +3,7 @@ package org.pdtoolkit.raft;
 import java.util.List;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** The text forms of scripts. */
+/** Formats values for script output. */
 final class Describe {
     private Describe() {}
 

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Elections of whole groups, and what late messages must not do to them. */
+/** Tests elections in whole groups, including the effect of delayed messages. */
 class ElectionScenarioTest {
-    /** Without leases, so that every campaign is heard. */
+    /** Returns a group without leader leases, so that no vote request is ignored. */
     private static Group group(int size, boolean preVote) {
         return new Group(size, options -> options.preVote(preVote).checkQuorum(false));
     }
@@ -137,7 +137,7 @@ class ElectionScenarioTest {
         assertEquals(Role.FOLLOWER, solo.node.role());
         solo.node.campaign();
         solo.drain();
-        // Nothing is left over for the next campaign either.
+        // The stale vote does not count in the next campaign either.
         assertEquals(preVote ? Role.PRE_CANDIDATE : Role.CANDIDATE, solo.node.role());
     }
 

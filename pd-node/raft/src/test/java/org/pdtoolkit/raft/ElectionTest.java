@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** Who may vote for whom, and who wins. */
+/** Tests the rules for granting and counting votes. */
 class ElectionTest {
     private static Message.Builder vote(MessageType type, long logTerm, long index) {
         return Message.builder(type).logTerm(logTerm).index(index);
@@ -50,13 +50,13 @@ class ElectionTest {
             solo.node.step(vote(type, logTerm, index).from(2).to(1).term(3).build());
             Message answer = solo.drain().get(0);
             assertEquals(!granted, answer.reject());
-            // A granted pre-vote carries the term asked for, a refusal the own one.
+            // A granted pre-vote carries the requested term. A rejection carries the voter's term.
             long own = type == MessageType.VOTE ? 3 : 2;
             assertEquals(granted ? 3 : own, answer.term());
         }
     }
 
-    /** Thesis 9.4 has chance decide; two voters that wait equally long split the votes. */
+    /** With random timeouts (thesis 9.4), two voters can time out together and split the vote. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -267,7 +267,7 @@ class ElectionTest {
                             .build());
         }
         assertEquals(Role.FOLLOWER, solo.node.role());
-        // A refusal with a higher term is the voter's own term.
+        // A rejection with a higher term carries the voter's real term.
         assertEquals(1, solo.node.term());
         assertEquals(0, hardState(solo).vote());
     }
@@ -416,7 +416,7 @@ class ElectionTest {
 
     @Test
     void newerUncommittedLogsAreOverwrittenByTheNextLeader() {
-        // Node 1 holds an entry of term 1; 2 and 3 know term 2 without any log.
+        // Node 1 has an entry of term 1. Nodes 2 and 3 are in term 2 with empty logs.
         Solo one = new Solo().voters(3).log(1).state(1, 1, 0).start();
         one.node.campaign();
         one.drain();
@@ -428,7 +428,7 @@ class ElectionTest {
         assertEquals("1 3", one.terms());
     }
 
-    /** Its log has entries of the terms 1, 1, 2. */
+    /** Returns a voter whose log has entries of terms 1, 1 and 2. */
     private static Solo voter(long committed, boolean commitByVote) {
         return new Solo()
                 .voters(3)
@@ -437,13 +437,13 @@ class ElectionTest {
                 .start(1, options -> options.commitByVote(commitByVote));
     }
 
-    /** The voter has entry 4 of the term before; the candidate's log ends with entry 3. */
+    /** The voter has entry 4 from the previous term. The candidate's log ends with entry 3. */
     @ParameterizedTest
     @CsvSource({
-        "true , 2, 1, 2", // known to be committed there, and here in the log
+        "true , 2, 1, 2", // committed on the voter, and in the candidate's log
         "true , 3, 2, 3",
-        "true , 3, 1, 0", // another entry of that index
-        "true , 4, 2, 0", // not in the log here
+        "true , 3, 1, 0", // a different entry at that index
+        "true , 4, 2, 0", // not in the candidate's log
         "true , 0, 0, 0",
         "false, 2, 1, 0",
     })

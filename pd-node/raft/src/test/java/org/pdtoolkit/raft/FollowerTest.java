@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** Appends, hints and heartbeats as a follower takes them. */
+/** Tests how a follower handles appends and heartbeats, including rejection hints. */
 class FollowerTest {
     private static long[] terms(String text) {
         if (text == null || text.isBlank()) {
@@ -81,7 +81,7 @@ class FollowerTest {
         }
     }
 
-    /** One row says where the follower hints, and where the leader goes on from there. */
+    /** Each row gives the follower's hint and the index at which the leader probes next. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -123,7 +123,7 @@ class FollowerTest {
         Message second = leader.drain().get(0);
         assertEquals(next, second.index());
         assertEquals(nextTerm, second.logTerm());
-        // From here the logs become equal without another refusal, or with one per term.
+        // The logs now converge with at most one more rejection per term.
         for (int i = 0; i < 5 && !leader.terms().equals(follower.terms()); i++) {
             follower.node.step(second);
             leader.node.step(follower.drain().get(0));
@@ -147,7 +147,8 @@ class FollowerTest {
     @Test
     void aConflictBelowCommitIsFatal() {
         Solo solo = new Solo().voters(3).log(1, 1, 1).state(1, 0, 2).start();
-        // Starts below commit but is answered without looking at the entries.
+        // This append starts below the commit index, so it is acknowledged without checking its
+        // entries.
         solo.node.step(append(2, 1, 1, "2", 0));
         assertEquals(2, solo.drain().get(0).index());
         assertThrows(

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** A group of nodes with storages in memory and a network that loses only what a test says. */
+/** A group of nodes with in-memory storage, on a network that drops only what the test selects. */
 final class Group {
     /** Far more than any test needs. */
     private static final int ROUNDS_MAX = 1000;
 
-    /** One member and what it has applied. */
+    /** One member and its applied entries. */
     static final class Member {
         final MemoryStorage storage = new MemoryStorage();
         final List<Entry> applied = new ArrayList<>();
@@ -58,7 +58,7 @@ final class Group {
         restart(id, options);
     }
 
-    /** Restarts a member with other options than the group has. */
+    /** Restarts a member with options that differ from the group's. */
     void restart(long id, UnaryOperator<RaftConfig.Builder> itsOptions) {
         Member member = members.get(id);
         member.node =
@@ -72,7 +72,7 @@ final class Group {
                                 .build());
     }
 
-    /** Adds a member with an empty storage, as one that joins. */
+    /** Adds a joining member with an empty storage. */
     RaftNode join(long id) {
         members.put(id, new Member());
         start(id);
@@ -130,7 +130,7 @@ final class Group {
         return out;
     }
 
-    /** Lets everything happen that needs no tick. */
+    /** Processes Readys and messages until the group is idle, without ticking. */
     void settle() {
         boolean busy = true;
         for (int round = 0; busy; round++) {
@@ -146,7 +146,7 @@ final class Group {
         }
     }
 
-    /** Delivers unless the network loses it. */
+    /** Delivers a message unless the network drops it. */
     boolean deliver(Message message) {
         Member to = members.get(message.to());
         if (to == null || loses.test(message)) {
@@ -155,7 +155,7 @@ final class Group {
         try {
             to.node.step(message);
         } catch (RaftException e) {
-            // A dropped forwarded proposal, or an answer from a node that was removed.
+            // Expected for a dropped forwarded proposal or a response from a removed node.
         }
         return true;
     }

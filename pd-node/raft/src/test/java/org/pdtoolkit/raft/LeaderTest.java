@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replication, commit and flow control as a leader does them. */
+/** Tests the leader's replication, commit and flow control. */
 class LeaderTest {
     private static byte[] bytes(int size) {
         return new byte[size];
@@ -137,7 +137,8 @@ class LeaderTest {
             solo.node.propose(bytes(1));
         }
         assertTrue(solo.drain().isEmpty());
-        // A heartbeat does not free it, the answer does, for one more.
+        // Sending a heartbeat does not resume the probe. The heartbeat response allows one more
+        // append.
         solo.node.tick();
         assertEquals(0, Solo.only(MessageType.APP, solo.drain()).size());
         solo.step(Message.builder(MessageType.HEARTBEAT_RESP), 2);
@@ -159,7 +160,8 @@ class LeaderTest {
         }
         assertEquals(3, Solo.only(MessageType.APP, solo.drain()).size());
         assertEquals("StateReplicate match=1 next=5 paused inflight=3[full]", solo.progress(2));
-        // Each heartbeat answer gets exactly one empty append, so that a loss is noticed.
+        // Each heartbeat response triggers exactly one empty append, so that lost appends are
+        // detected.
         for (int i = 0; i < 2; i++) {
             solo.step(Message.builder(MessageType.HEARTBEAT_RESP), 2);
             List<Message> sent = solo.drain();
@@ -181,10 +183,10 @@ class LeaderTest {
             solo.node.propose(bytes(1000));
         }
         List<Message> sent = Solo.only(MessageType.APP, solo.drain());
-        // The message that crosses the limit still leaves.
+        // The message that crosses the limit is still sent.
         assertEquals(9, sent.size());
         solo.acknowledge(2, 4);
-        // Three acknowledged, room for three thousand bytes and the crossing one.
+        // Acknowledging three frees 3,000 bytes, plus room for the message that crosses the limit.
         sent = Solo.only(MessageType.APP, solo.drain());
         assertEquals(2, sent.size());
         for (Message message : sent) {
@@ -223,7 +225,7 @@ class LeaderTest {
         solo.node.propose(bytes(60));
         solo.node.propose(bytes(40));
         assertThrows(RaftException.class, () -> solo.node.propose(bytes(1)));
-        // What was dropped left no trace.
+        // The dropped proposal had no effect.
         solo.drain();
         assertEquals(5, solo.applied.size());
     }
@@ -274,7 +276,7 @@ class LeaderTest {
         solo.drain();
         solo.step(Message.builder(MessageType.VOTE_RESP), 2);
         solo.node.ready();
-        // The term moves on before the leader's own write is confirmed.
+        // The term changes before the leader's own write is confirmed.
         solo.node.step(Message.builder(MessageType.HEARTBEAT).from(3).to(1).term(2).build());
         solo.node.advance();
         assertEquals(Role.FOLLOWER, solo.node.role());

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** Changes of the group, proposed and applied. */
+/** Tests proposing and applying membership changes. */
 class MembershipTest {
     private static ConfChange change(Transition transition, String operations) {
         return new ConfChange(transition, ScriptOperations.parse(operations), new byte[0]);
@@ -192,7 +192,7 @@ class MembershipTest {
         solo.node.advance();
         assertEquals(2, solo.node.lastIndex());
         assertTrue(solo.node.raft().tracker().configuration().autoLeave());
-        // Leader again, it does so once its log up to here is applied.
+        // Once re-elected, the node leaves the joint configuration after it has applied its log.
         solo.drain();
         solo.lead();
         solo.acknowledge(2, 3);
@@ -229,7 +229,7 @@ class MembershipTest {
         assertThrows(RaftException.class, () -> solo.node.propose(new byte[1]));
         solo.node.tick();
         assertEquals(2, Solo.only(MessageType.HEARTBEAT, solo.drain()).size());
-        // Added again, it counts as before.
+        // After it is added again, the leader counts towards the quorum as before.
         solo.node.applyConfChange(auto("v1"));
         assertEquals("StateReplicate match=0 next=1", solo.progress(1));
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.RaftStorageException.Kind;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** The reference storage. */
+/** Tests the in-memory reference storage. */
 class MemoryStorageTest {
     private final MemoryStorage storage = new MemoryStorage();
 

@@ -11,9 +11,9 @@ import java.util.List;
 import org.pdtoolkit.mutation.PatchedClasses;
 import org.pdtoolkit.mutation.PatchedClasses.Patch;
 
-/** A bug to be planted, as {@code mutants/core.txt} lists them; the file says how to read it. */
+/** A bug to inject, read from {@code mutants/core.txt}. That file documents its own format. */
 record Mutant(String name, Patch patch, String witness, String symptom) {
-    /** As a witness: groups under faults. */
+    /** The witness name for bugs that the fault simulation must detect. */
     static final String SIMULATION = "Simulation";
 
     private static final Path SOURCES = Path.of("src/main/java/org/pdtoolkit/raft");
@@ -36,13 +36,13 @@ record Mutant(String name, Patch patch, String witness, String symptom) {
     }
 
     /**
-     * @param file path below the package of the core
+     * @param file path relative to the core's package
      */
     static Patch patch(String file, String text, String replacement) {
         return new Patch(SOURCES.resolve(file), text, replacement);
     }
 
-    /** The core with its bug, and its tests. */
+    /** Returns the patched core together with its tests. */
     static PatchedClasses core(Patch patch) {
         return new PatchedClasses("org.pdtoolkit.raft.", List.of(patch));
     }

@@ -28,14 +28,14 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.pdtoolkit.mutation.PatchedClasses;
 
 /**
- * Proves that the tests can fail: each planted bug is caught by the one that stands for it, be it a
- * named test or an invariant of the simulation.
+ * Verifies that the tests can fail: each injected bug must be caught by its designated test or
+ * simulation invariant.
  */
 @Tag("slow")
 class MutationTest {
     private static final int SEEDS = 1000;
 
-    /** A witness that hangs has not caught anything. */
+    /** A test that hangs does not count as having caught the bug. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TestFactory
@@ -76,7 +76,7 @@ class MutationTest {
         return (String) core.call("SimulationTest", "firstViolation", seeds);
     }
 
-    /** Runs the tests of a class; what fails, by the unique id of the test. */
+    /** Runs the tests of a class, and returns the failures by unique test id. */
     private static Map<String, Throwable> failures(Class<?> tests) {
         Map<String, Throwable> failures = new LinkedHashMap<>();
         List<String> started = new ArrayList<>();

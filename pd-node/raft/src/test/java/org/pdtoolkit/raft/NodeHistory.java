@@ -1,6 +1,6 @@
 package org.pdtoolkit.raft;
 
-/** What must hold over one run of one node, from its start to its crash. */
+/** Checks the invariants of one run of one node, from its start to its crash. */
 final class NodeHistory {
     private static final int LONG_AGO = Integer.MAX_VALUE;
 
@@ -9,7 +9,7 @@ final class NodeHistory {
     private long committed;
     private long applied;
 
-    /** Ticks since a leader of {@code heardTerm} was heard as a follower of it. */
+    /** Ticks since this follower last received a message from the leader of {@code heardTerm}. */
     private int ticksSinceHeard = LONG_AGO;
 
     private long heardTerm;
@@ -18,7 +18,7 @@ final class NodeHistory {
     private int answersBefore;
 
     /**
-     * @param leaseTicks for how long a node sticks to a leader; 0 without check-quorum
+     * @param leaseTicks the length of the leader lease; 0 without check-quorum
      */
     NodeHistory(int leaseTicks) {
         this.leaseTicks = leaseTicks;
@@ -36,12 +36,12 @@ final class NodeHistory {
         }
     }
 
-    /** It was told to act as if there were no leader. */
+    /** Called when the node is told to forget its leader. */
     void onForget() {
         ticksSinceHeard = LONG_AGO;
     }
 
-    /** Before a message is taken. */
+    /** Called before the node steps a message. */
     void before(Message message, RaftNode node) {
         boolean request =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
@@ -53,7 +53,7 @@ final class NodeHistory {
         answersBefore = node.raft().messagesAfterAppend().size();
     }
 
-    /** I10: after a message was taken, and before the answers are. */
+    /** Checks I10 after the node has stepped a message, before its responses are taken. */
     void after(Message message, RaftNode node) {
         if (mustIgnore) {
             require(
@@ -73,7 +73,10 @@ final class NodeHistory {
         }
     }
 
-    /** N2, N10: after every call. No proposal of the simulation is above the limit alone. */
+    /**
+     * Checks N2 and N10 after every call. No single proposal in the simulation exceeds the size
+     * limit.
+     */
     void onState(RaftNode node) {
         Raft raft = node.raft();
         require(

@@ -13,7 +13,7 @@ import org.pdtoolkit.raft.quorum.JointConfig;
 import org.pdtoolkit.raft.quorum.Majority;
 import org.pdtoolkit.raft.quorum.Vote;
 
-/** Runs the commands of a script on quorums alone; every block stands for itself. */
+/** Runs the commands of a quorum script. Each block is independent. */
 final class QuorumScript {
     private static final String MISSING = "_";
 
@@ -117,7 +117,7 @@ final class QuorumScript {
                 });
     }
 
-    /** The highest reported index that a majority has reached, found by trying all of them. */
+    /** Returns the highest index that a majority has acknowledged, by brute force. */
     private static long naive(IdSet ids, TreeMap<Long, Long> indexes) {
         if (ids.isEmpty()) {
             return Majority.UNLIMITED;

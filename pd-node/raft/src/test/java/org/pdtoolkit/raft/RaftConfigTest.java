@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node refuses to be built with, and in which words. */
+/** Tests configuration validation and its error messages. */
 class RaftConfigTest {
     private static Arguments refused(String message, UnaryOperator<RaftConfig.Builder> options) {
         return Arguments.of(message, options);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** Storage and unstable part as one log. */
+/** Tests the combined view of the storage and the unstable entries. */
 class RaftLogTest {
     private final MemoryStorage storage = new MemoryStorage();
     private final List<RaftEvent> events = new ArrayList<>();
@@ -26,7 +26,9 @@ class RaftLogTest {
         return new RaftLog(storage, applyingBytesMax, events::add);
     }
 
-    /** Entries 101..110 durable, 111..120 not, the term equals the index. */
+    /**
+     * Returns a log with durable entries 101..110 and unstable entries 111..120. Term equals index.
+     */
     private RaftLog halfStable() {
         storage.applySnapshot(new Snapshot(100, 100, ConfState.EMPTY, new byte[0]));
         List<Entry> stable = new ArrayList<>();

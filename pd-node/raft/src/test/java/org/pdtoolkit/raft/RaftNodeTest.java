@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** Start, Ready and advance, restart. */
+/** Tests bootstrap, the Ready and advance cycle, and restart. */
 class RaftNodeTest {
     private static Solo blank() {
         return new Solo().start();
@@ -35,7 +35,7 @@ class RaftNodeTest {
         assertEquals(1, first.term());
         ConfChange change = ConfChange.decode(first);
         assertEquals(ConfChange.of(ChangeType.ADD_NODE, 1, new byte[] {7}), change);
-        // The application applies them again, harmlessly.
+        // The application applies the changes a second time, which has no effect.
         solo.storage.append(ready.entries());
         for (Entry entry : ready.committedEntries()) {
             assertEquals(

@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.pdtoolkit.raft.ScriptFile.Argument;
 import org.pdtoolkit.raft.ScriptFile.Block;
 
-/** Runs the commands of a script on a group of nodes and returns what they print. */
+/** Runs the commands of a script on a group of nodes and returns their output. */
 final class RaftScript {
     private enum Threshold {
         DEBUG,
@@ -20,7 +20,7 @@ final class RaftScript {
         NONE
     }
 
-    /** An error that belongs to the expected output. */
+    /** An error that is part of the expected output. */
     private static final class ScriptError extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -52,7 +52,7 @@ final class RaftScript {
     private void dispatch(Block block) {
         switch (block.command()) {
             case "_breakpoint" -> {
-                // A place to stop a debugger.
+                // A no-op on which to set a debugger breakpoint.
             }
             case "add-nodes" -> addNodes(block);
             case "campaign" -> onFirst(block, RaftNode::campaign);
@@ -108,7 +108,7 @@ final class RaftScript {
         on(block.nodes().get(0), action);
     }
 
-    /** Calls the core and prints what it logs. */
+    /** Calls the core and prints its log events. */
     private void on(long id, Action action) {
         try {
             action.on(core(id));
@@ -169,7 +169,7 @@ final class RaftScript {
         for (Argument argument : block.arguments().subList(1, block.arguments().size())) {
             switch (argument.key()) {
                 case "voters", "learners", "index" -> {
-                    // Part of the snapshot.
+                    // These arguments configure the initial snapshot, not the node.
                 }
                 case "inflight" -> builder.maxInflightMessages((int) argument.number());
                 case "async-storage-writes" -> builder.asyncStorageWrites(argument.flag());
@@ -277,7 +277,7 @@ final class RaftScript {
         print(Describe.message(message));
     }
 
-    // ---- what a node shows
+    // ---- inspecting a node
 
     private void raftLog(long id) {
         MemoryStorage storage = node(id).storage;

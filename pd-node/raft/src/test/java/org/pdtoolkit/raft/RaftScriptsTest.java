@@ -16,10 +16,10 @@ import org.junit.jupiter.api.TestFactory;
 import org.pdtoolkit.raft.ScriptFile.Block;
 
 /**
- * Runs every script and compares its output byte for byte. {@code -Draft.scripts} names another
- * folder with the subfolders {@code raft}, {@code confchange} and {@code quorum}; {@code
- * -Draft.script} limits the run to the files whose name contains it. {@code -Draft.rewrite=true}
- * writes what comes out into the project's own scripts instead of comparing it.
+ * Runs every script and compares its output byte for byte. {@code -Draft.scripts} selects another
+ * folder with the subfolders {@code raft}, {@code confchange} and {@code quorum}. {@code
+ * -Draft.script} runs only the files whose name contains the value. {@code -Draft.rewrite=true}
+ * writes the actual output into the project's own scripts instead of comparing it.
  */
 class RaftScriptsTest {
     private static final Path RESOURCES = Path.of("src/test/resources");

@@ -162,7 +162,7 @@ class ReadIndexTest {
         byte[] position = Solo.only(MessageType.HEARTBEAT, solo.drain()).get(0).context();
         answer(solo, 2, position);
         solo.drain();
-        // Late, but of the commit index at the time of the answer: never stale.
+        // The response is late but not stale, because it uses the current commit index.
         assertEquals(List.of(new ReadState(solo.node.committed(), context(1))), solo.reads);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Logs of whole groups under loss, reordering and changes of the leader. */
+/** Tests replication in whole groups under message loss, reordering and leader changes. */
 class ReplicationScenarioTest {
     private static Group group(int size) {
         return new Group(size, options -> options.preVote(false).checkQuorum(false));
@@ -65,7 +65,7 @@ class ReplicationScenarioTest {
         }
     }
 
-    /** Nodes 1 and 2 of five hold two entries of term 1 that are not committed; 2 leads term 2. */
+    /** Nodes 1 and 2 of five have two uncommitted entries of term 1. Node 2 leads term 2. */
     @Nested
     @Tag("raft-5.4.2")
     class EntriesOfAnEarlierTerm {
@@ -84,7 +84,7 @@ class ReplicationScenarioTest {
         @Test
         void areNotCommittedByBeingOnAQuorum() {
             group.heal();
-            // The new leader's own entry, 14, does not get through; 12 and 13 do.
+            // Entries 12 and 13 are delivered, but the new leader's own entry 14 is not.
             group.loses =
                     message -> message.entries().stream().anyMatch(entry -> entry.index() >= 14);
             group.elect(2);
@@ -120,7 +120,7 @@ class ReplicationScenarioTest {
         }
     }
 
-    /** The six logs of figure 7. */
+    /** Uses the six follower logs from figure 7 of the Raft paper. */
     @Tag("raft-5.3")
     @ParameterizedTest
     @ValueSource(
@@ -201,7 +201,7 @@ class ReplicationScenarioTest {
         }
     }
 
-    /** A leader of two whose peer is played by the test; the peer holds entry 1. */
+    /** A leader in a group of two. The test plays the follower, which has entry 1. */
     @Nested
     class OnePeer {
         private final Solo solo = Solo.of(2, options -> options.maxInflightMessages(3));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** From a proposal to its application, in one piece. */
+/** End-to-end tests from a proposal to its application. */
 class ReplicationTest {
     private final Group group = new Group(3, options -> options);
 

@@ -3,9 +3,9 @@ package org.pdtoolkit.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads files of commands and expected output, one block after the other. */
+/** Parses a script file into blocks of commands and expected output. */
 final class ScriptFile {
-    /** A key with no, one or several values. */
+    /** A key with zero or more values. */
     record Argument(String key, List<String> values) {
         String value() {
             if (values.size() != 1) {
@@ -34,10 +34,10 @@ final class ScriptFile {
         }
     }
 
-    /** One command with its input and the output it must have. */
+    /** One command with its input and expected output. */
     record Block(
             int line, String command, List<Argument> arguments, String input, String expected) {
-        /** The arguments without values, as node numbers. */
+        /** Returns the arguments without values, parsed as node numbers. */
         List<Long> nodes() {
             List<Long> nodes = new ArrayList<>();
             for (Argument argument : arguments) {
@@ -83,7 +83,7 @@ final class ScriptFile {
         return new ScriptFile(lines).blocks();
     }
 
-    /** The same file with {@code outputs} in the places of the expected ones. */
+    /** Returns the file's lines with the expected outputs replaced by {@code outputs}. */
     static List<String> rewritten(List<String> lines, List<Block> blocks, List<String> outputs) {
         List<String> result = new ArrayList<>();
         int from = 0;

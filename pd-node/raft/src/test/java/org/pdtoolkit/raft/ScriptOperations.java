@@ -3,12 +3,12 @@ package org.pdtoolkit.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The notation {@code v1 l2 r3 u4} for operations on a membership. */
+/** Parses the notation {@code v1 l2 r3 u4} for membership operations. */
 final class ScriptOperations {
     private ScriptOperations() {}
 
     /**
-     * @throws IllegalArgumentException with the text a script expects
+     * @throws IllegalArgumentException with the message that the scripts expect
      */
     static List<Change> parse(String input) {
         List<Change> changes = new ArrayList<>();

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A group under faults, all decided by one seed: messages are lost, repeated, reordered, links and
- * nodes go down, nodes crash at every point of a Ready, unsynced hard states are forgotten, logs
- * are compacted, members come and go. The seed also draws which options the group runs with.
+ * Simulates a group under faults, all determined by one seed. Messages are dropped, duplicated and
+ * reordered. Links fail, nodes crash at any point of a Ready and lose unsynced hard state, logs are
+ * compacted, and members are added and removed. The seed also selects the group's options.
  */
 final class Simulation {
     private static final int LOSS_PERCENT = 5;
@@ -19,7 +19,7 @@ final class Simulation {
     private static final int INFLIGHT_MAX = 400;
     private static final int ELECTION_TICKS = 10;
 
-    /** One node: what survives a crash, and what does not. */
+    /** One node's durable and volatile state. */
     private static final class Member {
         final MemoryStorage storage = new MemoryStorage();
         HardState synced = HardState.EMPTY;
@@ -92,7 +92,7 @@ final class Simulation {
         return 1 + random.nextInt(members.size());
     }
 
-    // ---- life of a node
+    // ---- node lifecycle
 
     private void start(long id) {
         Member member = members.get(id);
@@ -132,7 +132,7 @@ final class Simulation {
     private void crash(long id) {
         Member member = members.get(id);
         HardState survived = chance(50) ? member.synced : member.storage.hardState();
-        // A snapshot is durable before anything rests on it, so commit may only lag above it.
+        // A snapshot is durable before it is used, so the commit index cannot fall below its index.
         long commit = Math.max(survived.commit(), member.storage.snapshot().index());
         member.storage.setHardState(new HardState(survived.term(), survived.vote(), commit));
         member.appendWork.clear();
@@ -250,7 +250,7 @@ final class Simulation {
 
     private void send(Message message) {
         if (message.to() == message.from() || Message.isStorageThread(message.from())) {
-            // Between the threads of one node nothing is lost or reordered.
+            // Messages between the threads of one node are never dropped or reordered.
             step(message);
             return;
         }
@@ -279,7 +279,10 @@ final class Simulation {
         }
     }
 
-    /** Delivers a message, mostly an old one; returns who got it, {@code otherwise} if none. */
+    /**
+     * Delivers a message, usually an old one. Returns its receiver, or {@code otherwise} if there
+     * is none.
+     */
     private long deliverOne(long otherwise) {
         if (network.isEmpty()) {
             return otherwise;
@@ -297,7 +300,7 @@ final class Simulation {
         try {
             member.node.step(message);
         } catch (RaftException e) {
-            // Forwarded proposals may be dropped; removed members may answer.
+            // Expected for a dropped forwarded proposal or a response from a removed member.
         }
         member.history.after(message, member.node);
         checkState(member);
@@ -314,9 +317,9 @@ final class Simulation {
         member.history.onState(member.node);
     }
 
-    // ---- what happens next
+    // ---- random events
 
-    /** One random event. */
+    /** Runs one random event. */
     void step() {
         long id = anyId();
         Member member = members.get(id);
@@ -369,7 +372,7 @@ final class Simulation {
                 members.get(id).node.propose(data);
             }
         } catch (RaftException e) {
-            // No leader, or too much uncommitted.
+            // There is no leader, or the uncommitted size limit is reached.
             check.onDropped(data);
         }
     }
@@ -383,7 +386,8 @@ final class Simulation {
     private void compact(Member member) {
         MemoryStorage storage = member.storage;
         long index = Math.min(member.applied, storage.lastIndex());
-        // Behind the snapshot, in the log, and not while another snapshot is being installed.
+        // The index must be after the last snapshot and within the log, and no snapshot may be
+        // pending.
         if (index == member.applied
                 && index > storage.snapshot().index()
                 && !member.node.raft().log().unstable().hasSnapshot()
@@ -425,13 +429,13 @@ final class Simulation {
                     .node
                     .proposeConfChange(new ConfChange(transition, changes, new byte[0]));
         } catch (RaftException e) {
-            // No leader.
+            // There is no leader.
         }
     }
 
-    // ---- the end
+    // ---- recovery
 
-    /** Stops all faults; false if the group does not come to an agreement in time. */
+    /** Stops all faults. Returns false if the group does not converge in time. */
     boolean heals() {
         faults = false;
         cutMask = 0;
@@ -466,7 +470,10 @@ final class Simulation {
         }
     }
 
-    /** One leader, known to every member it has, all of them with everything applied. */
+    /**
+     * Returns whether there is one leader, and all its members follow it and have applied its whole
+     * log.
+     */
     private boolean agreed() {
         RaftNode leader = null;
         for (Member member : members.values()) {
@@ -488,10 +495,10 @@ final class Simulation {
     }
 
     /**
-     * The one way in which membership changes may end a group for good, known from etcd: a leader
-     * was removed and went away before the others heard that its removal is committed. They still
-     * need its vote, and its longer log refuses them. Hence servers hand leadership over before
-     * they remove a leader.
+     * Detects the one known way, shared with etcd, in which a membership change can block a group
+     * permanently. A removed leader exits before the others learn that its removal is committed.
+     * They still need its vote, and its longer log would reject them. Servers therefore transfer
+     * leadership before they remove a leader.
      */
     boolean waitsForARemovedLeader() {
         for (Member member : members.values()) {
@@ -510,7 +517,7 @@ final class Simulation {
         return false;
     }
 
-    /** For messages of failed runs. */
+    /** Describes the group's state for failure messages. */
     String describe() {
         StringBuilder text = new StringBuilder();
         members.forEach(

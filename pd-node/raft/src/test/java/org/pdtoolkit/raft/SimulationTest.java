@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Groups under faults keep the promises of {@link ClusterCheck} and agree once the faults end. A
- * failure names its seed; {@code -Draft.seed=N} repeats it alone, {@code -Draft.seeds=N} runs more.
+ * Tests that groups under faults keep the invariants of {@link ClusterCheck} and converge once the
+ * faults stop. A failure reports its seed. {@code -Draft.seed=N} reruns one seed, and {@code
+ * -Draft.seeds=N} runs more seeds.
  */
 class SimulationTest {
     private static final int STEPS = 6000;
@@ -74,7 +75,7 @@ class SimulationTest {
             stuck += result == STUCK ? 1 : 0;
         }
         assertTrue(stuck <= (membership ? 1 + seeds / 30 : 0), stuck + " groups are stuck");
-        // Without elections and entries nothing would have been tried.
+        // Guard against a vacuous pass, in which no leader was elected or no entry was applied.
         assertTrue(leaderships > 0, "no leader in any run");
     }
 
@@ -98,7 +99,7 @@ class SimulationTest {
         return simulation.check().leaderships();
     }
 
-    /** What the first seed that finds anything wrong says; null if none of {@code seeds} does. */
+    /** Returns the message of the first failing seed, or null if all {@code seeds} pass. */
     static String firstViolation(int seeds) {
         for (int seed = 1; seed <= seeds; seed++) {
             try {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots, from both sides. */
+/** Tests sending and receiving snapshots. */
 class SnapshotTest {
     private static final ConfState BOTH = ConfState.ofVoters(List.of(1L, 2L));
 
@@ -17,7 +17,7 @@ class SnapshotTest {
         return new Snapshot(index, term, confState, new byte[] {1});
     }
 
-    /** A leader whose log begins behind 11, with a peer that is not there yet. */
+    /** A leader whose log is compacted up to index 11, with a peer that needs earlier entries. */
     @Nested
     class Sending {
         private final Solo solo = new Solo();
@@ -92,7 +92,7 @@ class SnapshotTest {
         solo.lead();
         solo.drain();
         solo.storage.compact(13);
-        // Its probe stands at 13, behind what is gone now.
+        // The peer's probe is at index 13, which has just been compacted.
         solo.node.raft().tracker().get(2).resumeAppends();
         solo.node.propose(new byte[1]);
         assertTrue(Solo.only(MessageType.SNAP, solo.drain()).isEmpty());
@@ -119,7 +119,7 @@ class SnapshotTest {
             assertEquals(11, solo.node.committed());
             assertEquals(2, solo.node.applied());
             assertEquals(joint, solo.node.status().confState());
-            // Not before it is durable.
+            // The node must not campaign before the snapshot is durable.
             solo.node.campaign();
             assertEquals(Role.FOLLOWER, solo.node.role());
             Ready ready = solo.node.ready();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One node whose peers are played by the test. */
+/** One node whose peers the test simulates. */
 final class Solo {
     final MemoryStorage storage = new MemoryStorage();
     final List<ReadState> reads = new ArrayList<>();
@@ -12,7 +12,7 @@ final class Solo {
     final List<RaftEvent> events = new ArrayList<>();
     RaftNode node;
 
-    /** A fresh voter 1 of voters 1..size, log empty, term 0. */
+    /** Returns voter 1 of voters 1..size, with an empty log and term 0. */
     static Solo of(int size) {
         return of(size, options -> options);
     }
@@ -21,7 +21,7 @@ final class Solo {
         return new Solo().voters(size).start(1, options);
     }
 
-    /** The membership, without any log. */
+    /** Sets the voters without adding log entries. */
     Solo voters(int size) {
         List<Long> ids = new ArrayList<>();
         for (long id = 1; id <= size; id++) {
@@ -35,7 +35,7 @@ final class Solo {
         return this;
     }
 
-    /** Entries 1, 2, ... with these terms. */
+    /** Adds entries 1, 2, ... with the given terms. */
     Solo log(long... terms) {
         storage.append(entries(1, terms));
         return this;
@@ -59,12 +59,14 @@ final class Solo {
         return this;
     }
 
-    /** Voter 1 of three without limits, whatever was prepared. */
+    /**
+     * Starts the node from the prepared storage. The default is voter 1 of three, without limits.
+     */
     Solo start() {
         return start(1, options -> options);
     }
 
-    /** Entries from {@code first} on with these terms and no data. */
+    /** Returns empty entries with the given terms, starting at index {@code first}. */
     static List<Entry> entries(long first, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
@@ -73,7 +75,7 @@ final class Solo {
         return entries;
     }
 
-    /** Handles everything that is ready; returns what was sent. */
+    /** Processes all Readys and returns the sent messages. */
     List<Message> drain() {
         List<Message> sent = new ArrayList<>();
         while (node.hasReady()) {
@@ -99,7 +101,7 @@ final class Solo {
         return sent;
     }
 
-    /** Campaigns and lets every other voter agree; returns what the new leader sent. */
+    /** Campaigns and grants all votes. Returns the messages that the new leader sent. */
     List<Message> lead() {
         node.campaign();
         List<Message> requests = drain();
@@ -118,23 +120,23 @@ final class Solo {
         return sent;
     }
 
-    /** Steps a message of {@code from} in the current term of the node. */
+    /** Steps a message from {@code from} in the node's current term. */
     Solo step(Message.Builder message, long from) {
         node.step(message.from(from).to(node.id()).term(node.term()).build());
         return this;
     }
 
-    /** {@code from} acknowledges {@code index}. */
+    /** Steps an acknowledgement of {@code index} from {@code from}. */
     Solo acknowledge(long from, long index) {
         return step(Message.builder(MessageType.APP_RESP).index(index), from);
     }
 
-    /** Everything of one type that {@code messages} holds. */
+    /** Returns the messages of the given type. */
     static List<Message> only(MessageType type, List<Message> messages) {
         return messages.stream().filter(message -> message.type() == type).toList();
     }
 
-    /** Terms of the log from index 1 on, as far as it is readable. */
+    /** Returns the terms of the readable log entries, starting at index 1. */
     String terms() {
         StringBuilder text = new StringBuilder();
         RaftLog log = node.raft().log();

@@ -9,7 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
-/** No member is locked out, and without the two replies that prevent it somebody would be. */
+/**
+ * Tests that no member stays locked out, and that this depends on two responses to stale messages.
+ */
 class StuckNodeTest {
     private static void assertWithinTimeouts(int timeouts, int ticks) {
         assertTrue(
@@ -40,7 +42,10 @@ class StuckNodeTest {
         }
     }
 
-    /** The leader does not learn of a higher term from those that refuse its messages. */
+    /**
+     * Without this response, a leader never learns the higher term of a node that ignores its
+     * messages.
+     */
     @Nested
     class WithoutTheReplyToALeaderOfALowerTerm {
         private final PatchedClasses core =
@@ -61,7 +66,10 @@ class StuckNodeTest {
         }
     }
 
-    /** The candidate does not learn of a higher term from those that refuse its pre-vote. */
+    /**
+     * Without this response, a candidate never learns the higher term of a node that ignores its
+     * pre-vote.
+     */
     @Nested
     class WithoutTheReplyToAPreVoteOfALowerTerm {
         private final PatchedClasses core =

@@ -3,8 +3,8 @@ package org.pdtoolkit.raft;
 import java.util.function.UnaryOperator;
 
 /**
- * The three ways in which options that calm elections could lock a node out for good. Each scenario
- * answers after how many ticks the group is whole again.
+ * Three scenarios in which check-quorum or pre-vote could lock a node out permanently. Each returns
+ * the number of ticks until the group has recovered.
  */
 final class StuckNodes {
     /** The longest election timeout. */
@@ -24,9 +24,9 @@ final class StuckNodes {
     }
 
     /**
-     * Check-quorum without pre-vote: a node that was cut off has campaigned in vain, so its term is
-     * ahead. The others ignore its votes because their leader lives, and it ignores that leader
-     * because of the lower term (etcd issues 5451, 5468).
+     * Check-quorum without pre-vote: a partitioned node has campaigned and raised its term. The
+     * others ignore its vote requests during the leader lease, and it ignores their leader's lower
+     * term (etcd issues 5451, 5468).
      */
     static int aTermThatRanAheadBehindACut() {
         Group group = new Group(3, options -> options.preVote(false));
@@ -40,9 +40,9 @@ final class StuckNodes {
     }
 
     /**
-     * Pre-vote: a node wins the pre-vote, enters the next term and is cut off before anybody gets
-     * its vote request. Its log falls behind, so it never wins a pre-vote again, and it ignores the
-     * leader of the lower term (etcd issues 8501, 8525).
+     * Pre-vote: a node wins the pre-vote, raises its term, and is partitioned before its vote
+     * request is delivered. Its log falls behind, so it never wins another pre-vote, and it ignores
+     * the leader's lower term (etcd issues 8501, 8525).
      */
     static int aCutBetweenPreVoteAndVote() {
         Group group = new Group(3, options -> options);
@@ -69,9 +69,9 @@ final class StuckNodes {
     }
 
     /**
-     * Pre-vote switched on in a running group: one node has a higher term and an old log, the
-     * others the reverse, and the leader is lost. The one cannot win for its log; were it silent to
-     * pre-votes of lower terms, the others could not either.
+     * Pre-vote is enabled in a running group, and the leader fails. One node has a higher term but
+     * an older log than the others, so it cannot win. If it ignored pre-votes with lower terms, the
+     * others could not win either.
      */
     static int preVoteSwitchedOnWithOneTermAhead() {
         Group group = new Group(3, options -> options.preVote(false).checkQuorum(false));
@@ -89,7 +89,7 @@ final class StuckNodes {
         return ticksUntilLed(group, 1);
     }
 
-    /** The same with random histories; the leader is lost after the last restart. */
+    /** Runs the previous scenario after random faults. The leader fails after the last restart. */
     static int preVoteSwitchedOnAfterRandomFaults(int seed, int size) {
         RandomSource random = RandomSource.seeded(seed);
         boolean checkQuorum = random.nextInt(2) == 0;

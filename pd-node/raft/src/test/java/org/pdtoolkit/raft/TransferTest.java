@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Handing leadership over. */
+/** Tests leader transfer. */
 @Tag("thesis-3.10")
 class TransferTest {
     private final Group group = new Group(3, options -> options);
@@ -126,7 +126,7 @@ class TransferTest {
             group.settle();
         }
         assertEquals(3, group.node(1).transferee());
-        // The same target again does not extend the time.
+        // Repeating the request for the same target does not extend the timeout.
         group.node(1).transferLeader(3);
         group.tick(1, 1);
         assertEquals(0, group.node(1).transferee());

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** The part of the log that is not durable yet. */
+/** Tests the part of the log that is not durable yet. */
 class UnstableTest {
     private final List<RaftEvent> events = new ArrayList<>();
 

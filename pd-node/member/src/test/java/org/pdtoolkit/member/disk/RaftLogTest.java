@@ -58,7 +58,7 @@ class RaftLogTest {
         return new HardState(term, 1, commit);
     }
 
-    /** Entries of one term, ten bytes each. */
+    /** Returns entries of one term with ten bytes each. */
     private static List<Entry> entries(long term, long first, long last) {
         List<Entry> entries = new ArrayList<>();
         for (long index = first; index <= last; index++) {
@@ -69,7 +69,7 @@ class RaftLogTest {
         return entries;
     }
 
-    /** A log of the entries 4 to 9 behind a base of term 1; 7 and later are of term 2. */
+    /** Returns a log with entries 4 to 9 after a base of term 1. Entries from 7 on have term 2. */
     private RaftLog filled() {
         RaftLog log = log();
         log.append(hard(1, 0), entries(1, 1, 6), true);
@@ -137,7 +137,7 @@ class RaftLogTest {
         }
     }
 
-    /** The bound is on encoded bytes, and it is not exceeded but for a single entry. */
+    /** The limit counts encoded bytes, and only a single entry may exceed it. */
     @Test
     void readsNoMoreThanTheBound() {
         RaftLog log = filled();
@@ -185,11 +185,12 @@ class RaftLogTest {
 
     private static Stream<org.junit.jupiter.params.provider.Arguments> commits() {
         return Stream.of(
-                // The applied state may know a later commit than the hard state that was forced.
+                // The applied index may be higher than the last synced commit index.
                 org.junit.jupiter.params.provider.Arguments.of(2, 5, 5),
                 org.junit.jupiter.params.provider.Arguments.of(5, 2, 5),
                 org.junit.jupiter.params.provider.Arguments.of(0, 0, 0),
-                // What was applied from a snapshot beyond the log is not the log's to commit.
+                // The commit index is capped at the end of the log, even if a snapshot applied
+                // more.
                 org.junit.jupiter.params.provider.Arguments.of(2, 50, 6));
     }
 
@@ -222,7 +223,7 @@ class RaftLogTest {
         assertEquals(new org.pdtoolkit.storage.HardState(8, 1, 40), store.hardState());
         log.append(HardState.EMPTY, entries(8, 41, 42), false);
         assertEquals(42, log.lastIndex());
-        // Without a new hard state the last one stays.
+        // An empty hard state keeps the previous one.
         log.reset(60, 9, HardState.EMPTY);
         assertEquals(new org.pdtoolkit.storage.HardState(8, 1, 40), store.hardState());
     }

@@ -15,7 +15,9 @@ class VoterPromiseTest {
     private static final long TIMEOUT = 1_000;
     private static final int TICKS = 10;
 
-    /** That many ticks at one instant; none of them may bring anything back. */
+    /**
+     * Ticks {@code count} times at one instant, and asserts that no deferred request is released.
+     */
     private static void ticks(VoterPromise promise, int count, long now) {
         for (int i = 0; i < count; i++) {
             assertEquals(List.of(), promise.tick(now));

@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.raft.MessageType;
 
-/** Damaged frames and payloads are read or refused, and their lengths allocate nothing. */
+/** Tests that corrupt frames are either decoded or rejected, and never cause large allocations. */
 class GeneratedFramesTest {
     private static final int TRIALS = 10_000;
 
-    /** The first trial also loads classes. */
+    /** Includes room for class loading in the first trial. */
     private static final long ALLOCATED_BYTES_MAX = 32 << 20;
 
     @Test

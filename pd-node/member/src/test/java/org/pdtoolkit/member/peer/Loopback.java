@@ -5,14 +5,14 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Addresses for the servers of tests, below the ephemeral range. */
+/** Provides loopback addresses for test servers, below the ephemeral port range. */
 public final class Loopback {
-    /** First of the thousand ports that this run is to keep to; 0 for any. */
+    /** The first of the 1,000 ports that this run must use, or 0 for no restriction. */
     private static final int GIVEN = Integer.getInteger("test.ports", 0);
 
     /**
-     * Test processes that run at the same time, also those of other modules, have ports of their
-     * own. Maven numbers them over all modules (pom.xml).
+     * Each concurrent test process gets its own port range. Maven numbers the processes across all
+     * modules (pom.xml).
      */
     private static final int PROCESSES = 10;
 
@@ -21,13 +21,13 @@ public final class Loopback {
             (GIVEN == 0 ? 20_000 : GIVEN)
                     + COUNT * ((Integer.getInteger("test.fork", 1) - 1) % PROCESSES);
 
-    /** One after the other: a test that asks for several gets different ones. */
+    /** Ports are assigned sequentially, so that one test never gets the same port twice. */
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
     private Loopback() {}
 
-    /** An address that is likely to be free. */
+    /** Returns an address that is likely to be free. */
     public static InetSocketAddress candidate() {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(),

@@ -47,7 +47,7 @@ class MessageCodecTest {
         return bytes;
     }
 
-    /** Any field may hold anything: the numbers are unsigned, so all 64 bits count. */
+    /** Returns a message with random fields. The numbers are unsigned, so all 64 bits are used. */
     static Message random(MessageType type, SplittableRandom random) {
         List<Entry> entries = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
@@ -82,7 +82,7 @@ class MessageCodecTest {
 
     private static void assertSame(Message expected, Message actual) {
         assertArrayEquals(expected.context(), actual.context());
-        // Arrays have no equality of their own; the rest of the record has.
+        // Compare the arrays separately, because arrays have no value equality.
         byte[] none = new byte[0];
         assertEquals(
                 expected.toBuilder().context(none).build(),
@@ -131,7 +131,7 @@ class MessageCodecTest {
         assertTrue(refused > 1_000, "too few refusals to mean anything: " + refused);
     }
 
-    /** A count must be compared with what is there before anything of that size is made. */
+    /** A count must be checked against the remaining input before anything is allocated. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

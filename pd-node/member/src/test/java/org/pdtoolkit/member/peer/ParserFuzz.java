@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/** Runs seeded trials of a parser, and damages its input. {@code -Dseed} chooses other trials. */
+/** Fuzzes a parser with seeded, corrupted input. {@code -Dseed} selects other trials. */
 public final class ParserFuzz {
     private static final Duration HANG = Duration.ofMinutes(20);
     private static final long[] BOUNDARIES = {
@@ -65,7 +65,7 @@ public final class ParserFuzz {
     }
 
     private static byte[] change(byte[] bytes, SplittableRandom random) {
-        // Headers are at the beginning, and preallocated files are empty at the end.
+        // Prefer early offsets, because headers come first and preallocated files end with zeros.
         int at = random.nextInt(Math.min(bytes.length, 16 << random.nextInt(14)));
         int length = Math.min(bytes.length - at, 1 + random.nextInt(1 << random.nextInt(13)));
         byte[] number =

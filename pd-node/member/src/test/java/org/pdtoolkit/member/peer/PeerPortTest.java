@@ -31,7 +31,7 @@ import org.pdtoolkit.member.peer.PeerTransport.Patience;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** What the peer port does with callers of every kind. Member 1 is called. */
+/** Tests how the peer port of member 1 handles valid and invalid callers. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerPortTest {
     private static final Patience LONG = new Patience(60_000, 10_000, 10_000);
@@ -57,7 +57,7 @@ class PeerPortTest {
         return Message.builder(MessageType.HEARTBEAT).from(from).to(to).term(3).build();
     }
 
-    /** Whatever happened before, an honest caller is served. */
+    /** Asserts that the port still serves a valid caller. */
     private void assertStillServes() throws Exception {
         peer.assertNoMessage();
         try (RawPeer honest = call()) {
@@ -135,7 +135,7 @@ class PeerPortTest {
         for (int i = 0; i < 100; i++) {
             byte[] garbage = new byte[1 + random.nextInt(200)];
             random.nextBytes(garbage);
-            // Sometimes it begins well: a prefix of the preface, then not.
+            // Some inputs start with a valid prefix of the preface.
             int good = random.nextInt(Math.min(garbage.length, PeerFrame.PREFACE.length));
             System.arraycopy(PeerFrame.PREFACE, 0, garbage, 0, good);
             garbage[good] = (byte) (PeerFrame.PREFACE[good] ^ 0x40);
@@ -168,7 +168,8 @@ class PeerPortTest {
     void everyDamagedByteOfAFrameEndsTheConnection() throws Exception {
         byte[] frame =
                 RawPeer.frame(Type.MESSAGE, out -> MessageCodec.encode(heartbeat(2, 1), out));
-        // The length is in the first four bytes: a longer one is waited for, so it is tested apart.
+        // Skip the four length bytes, which are tested separately: a larger length makes the
+        // decoder wait.
         for (int at = Integer.BYTES; at < frame.length; at++) {
             byte[] damaged = frame.clone();
             damaged[at] ^= 0x10;
@@ -203,7 +204,7 @@ class PeerPortTest {
         assertStillServes();
     }
 
-    /** Before the HELLO a stranger could make this side keep 32 MiB for each connection. */
+    /** Without this limit, an unknown caller could make the member buffer 32 MiB per connection. */
     @Test
     void theFirstFrameIsNoLargerThanAHello() throws Exception {
         try (RawPeer caller = call()) {
@@ -293,7 +294,7 @@ class PeerPortTest {
             }
             long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
             assertTrue(took >= HANDSHAKE_MILLIS / 2, "hung up after " + took + " ms");
-            // The same time and more later, the one that greeted is still there.
+            // The connection that sent its HELLO stays open beyond the handshake timeout.
             greeted.say(heartbeat(2, 1)).flush();
             assertEquals(heartbeat(2, 1), TestPeer.next(impatient.messages));
         }
@@ -319,7 +320,9 @@ class PeerPortTest {
                     assertThrows(
                             IOException.class,
                             () -> asking.transport.probePublished(peer.url(), 3, 5_000));
-            assertTrue(refused.getMessage().contains("has a different member id"), refused.getMessage());
+            assertTrue(
+                    refused.getMessage().contains("has a different member id"),
+                    refused.getMessage());
             peer.close();
             assertThrows(
                     IOException.class, () -> asking.transport.probePublished(peer.url(), 1, 5_000));
@@ -420,7 +423,7 @@ class PeerPortTest {
         assertEquals(List.of(-7L), promoted);
     }
 
-    /** The list of this member may be older than the cluster's, and the caller its leader. */
+    /** This member's list may be out of date, and the unknown caller may be its leader. */
     @Test
     void aStrangerOfThisClusterIsHeardAndAnswered() throws Exception {
         try (TestPeer stranger = new TestPeer(9, LONG, 1L)) {

@@ -35,7 +35,7 @@ import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** Two members and what passes between them. */
+/** Tests messages and snapshots between two members. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerTransportTest {
     private static final Patience PATIENCE = new Patience(10_000, 10_000, 10_000);
@@ -264,7 +264,7 @@ class PeerTransportTest {
                 TestPeer two = member(2)) {
             one.content = pieces::iterator;
             one.connect(two);
-            // Raft asks for what it knows; what is sent may be newer.
+            // The snapshot that is sent may be newer than the one that Raft requested.
             one.send(
                     snapshot(1, 2).toBuilder()
                             .snapshot(
@@ -335,7 +335,7 @@ class PeerTransportTest {
         }
     }
 
-    /** The end may be read already when the disk refuses a piece before it. */
+    /** The END frame may already have been read when writing an earlier chunk fails. */
     @Test
     void aSnapshotThatCannotBeStoredIsNotCompleted() throws Exception {
         try (TestPeer two = member(2);
@@ -400,7 +400,7 @@ class PeerTransportTest {
         }
     }
 
-    /** A paused receiver reads nothing; it must not keep the snapshots of others waiting. */
+    /** A paused receiver stops reading, and must not block snapshots to other peers. */
     @Test
     void aReceiverThatStopsReadingIsGivenUp() throws Exception {
         Patience patience = new Patience(10_000, STALL_MILLIS, 10_000);

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.raft.Message;
 
-/** A caller of the peer port that says whatever a test wants, byte by byte. */
+/** A client of the peer port that sends raw bytes chosen by the test. */
 final class RawPeer implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 20_000;
 
-    /** A frame as it came. */
+    /** A received frame. */
     record Answer(PeerFrame.Type type, byte[] payload) {}
 
     private final Socket socket = new Socket();
@@ -40,7 +40,7 @@ final class RawPeer implements AutoCloseable {
         return bytes;
     }
 
-    /** A frame whose header says whatever it is told. */
+    /** Returns a frame header with arbitrary field values. */
     static byte[] header(int length, int type, int checksum) {
         return Unpooled.buffer(PeerFrame.HEADER_BYTES)
                 .writeInt(length)
@@ -49,7 +49,7 @@ final class RawPeer implements AutoCloseable {
                 .array();
     }
 
-    /** Queues bytes; what is queued leaves in one write. */
+    /** Queues bytes, which are later sent in one write. */
     RawPeer say(byte[] bytes) {
         unsent.writeBytes(bytes);
         return this;
@@ -76,7 +76,8 @@ final class RawPeer implements AutoCloseable {
         try {
             socket.getOutputStream().write(unsent.toByteArray());
         } catch (SocketException e) {
-            // The other side may hang up before it has heard everything: its answer tells.
+            // The member may close the connection before it has read everything. The test checks
+            // its response.
         }
         unsent.reset();
         return this;
@@ -94,7 +95,7 @@ final class RawPeer implements AutoCloseable {
         return this;
     }
 
-    /** All that comes until the other side hangs up; a reset counts as that. */
+    /** Reads all bytes until the connection is closed or reset. */
     byte[] untilClosed() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {

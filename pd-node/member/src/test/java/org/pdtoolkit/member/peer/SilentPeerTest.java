@@ -31,7 +31,10 @@ import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** Machines that vanish without a word, and come back, elsewhere or by another way. */
+/**
+ * Tests peers that disappear without closing their connections, and return at another address or
+ * URL.
+ */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class SilentPeerTest {
@@ -46,7 +49,7 @@ class SilentPeerTest {
         return new TestPeer(id, PATIENCE, 1L, 2L);
     }
 
-    /** Takes connections, greets back as {@code welcome} says, and then does nothing more. */
+    /** Accepts connections, responds with the given WELCOME, and then stays silent. */
     private static final class StandIn implements AutoCloseable {
         private final ServerSocket server;
         private final List<Socket> accepted = new ArrayList<>();
@@ -111,7 +114,7 @@ class SilentPeerTest {
         }
     }
 
-    /** Members of an earlier version know no ALIVE, and hang up on what they do not know. */
+    /** Earlier versions do not support ALIVE frames, and close the connection on unknown frames. */
     @Test
     void anEarlierVersionMayBeSilent() throws Exception {
         try (StandIn earlier = new StandIn();
@@ -149,7 +152,7 @@ class SilentPeerTest {
         }
     }
 
-    /** A name server that was cut off together with the peer answers late. */
+    /** A DNS server that was unreachable together with the peer responds late. */
     @Test
     void theOldAddressServesWhileTheNameServerIsSilent() throws Exception {
         CompletableFuture<InetAddress> silence = new CompletableFuture<>();
@@ -244,7 +247,9 @@ class SilentPeerTest {
         }
     }
 
-    /** Whether it was greeted. A refusal reaches it as an alert or as a broken pipe. */
+    /**
+     * Returns whether a HELLO arrived. A client's rejection shows as a TLS alert or a broken pipe.
+     */
     private static boolean answerOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().readNBytes(PeerFrame.PREFACE.length);

@@ -31,11 +31,11 @@ import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
 
-/** A member with nothing but its transport: keeps what it is told in queues. */
+/** A member that has only a transport, and records its callbacks in queues. */
 final class TestPeer implements PeerHandler, AutoCloseable {
     static final long CLUSTER = 0xC1A57E4L;
 
-    /** A name that no server answers for. */
+    /** A host name whose lookup never finishes. */
     static final String SLOW_HOST = "slow.invalid";
 
     static final Snapshot SNAPSHOT =
@@ -44,7 +44,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     private static final int PATIENCE_SECONDS = 20;
     private static final int PORT_TRIES = 50;
 
-    /** What became of a snapshot: the message, what arrived, and whether it was completed. */
+    /** A received snapshot: its message, its content so far, and whether it was completed. */
     record Received(Message message, byte[] content, boolean complete) {}
 
     record SnapshotReport(long peer, boolean success) {}
@@ -62,22 +62,22 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     final Set<Long> published = ConcurrentHashMap.newKeySet();
     final CountDownLatch slowLookups = new CountDownLatch(1);
 
-    /** Names that no name server knows. */
+    /** Host names that this peer resolves without DNS. */
     final Map<String, InetAddress> names = new ConcurrentHashMap<>();
 
     final PeerTransport transport;
     final long id;
     private final InetSocketAddress address;
 
-    /** Pieces of a snapshot to send. */
+    /** The chunks of the snapshot to send. */
     volatile Supplier<Iterator<byte[]>> content = () -> List.<byte[]>of().iterator();
 
-    /** After so many bytes an arriving snapshot finds its disk full. */
+    /** Simulates a full disk after this many bytes of an incoming snapshot. */
     volatile int roomBytes = Integer.MAX_VALUE;
 
     volatile long incarnation;
 
-    /** What this peer answers to {@code GET /members}. */
+    /** The response to {@code GET /members}. */
     volatile List<Member> list = List.of();
 
     volatile LongFunction<CompletableFuture<List<Member>>> promotion =
@@ -155,7 +155,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
         transport.flush();
     }
 
-    /** Repeats a message until it has arrived, which says that its stream is up. */
+    /** Resends a message until it arrives, which shows that its stream is up. */
     void sendUntilReceived(Message message, TestPeer receiver) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (System.nanoTime() < deadline) {

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.kv.group.Member;
 
-/** Ids as etcd derives them. */
+/** Tests that ids are derived as in etcd. */
 class ClusterIdentityTest {
     /**
-     * The first rows are what etcd itself prints, started without a flag and from its Procfile; the
-     * others were computed with {@code printf '<urls><token>' | sha1sum}.
+     * The first rows are the ids that etcd prints when started without flags and from its Procfile.
+     * The others were computed with {@code printf '<urls><token>' | sha1sum}.
      */
     @ParameterizedTest
     @CsvSource(

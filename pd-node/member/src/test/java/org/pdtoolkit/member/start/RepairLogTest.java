@@ -19,13 +19,13 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
-/** Where a crash can leave the log beside a store that has installed a snapshot. */
+/** Tests log repair after a crash between installing a snapshot and resetting the log. */
 class RepairLogTest {
     @TempDir Path directory;
 
     private LogStore log;
 
-    /** Entries 1 to 3 of term 1, of which one is committed; voted for 9 in term 2. */
+    /** Writes entries 1 to 3 of term 1, with commit index 1 and a vote for node 9 in term 2. */
     @BeforeEach
     void fill() {
         log = new MemoryStorageProvider().open(directory, Map.of()).log();

@@ -15,7 +15,7 @@ import org.pdtoolkit.raft.quorum.JointConfig;
 import org.pdtoolkit.raft.tracker.Configuration;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** Membership arithmetic beyond what the scripts show. */
+/** Tests properties of configuration changes that the scripts do not cover. */
 class ChangerTest {
     private final Random random = new Random(11);
     private final Changer changer = new Changer(10, 10, 0);

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Fast quorum arithmetic against slow, obvious twins. */
+/** Compares the quorum calculations with naive reference implementations. */
 class QuorumTest {
     private static final int CASES = 50_000;
 
@@ -71,7 +71,7 @@ class QuorumTest {
         }
     }
 
-    /** Whether both halves win if everybody missing answers {@code missing}. */
+    /** Returns whether both majorities are reached if every missing vote is {@code missing}. */
     private static boolean wins(JointConfig config, TreeMap<Long, Vote> votes, Vote missing) {
         boolean wins = true;
         for (IdSet half : List.of(config.incoming(), config.outgoing())) {

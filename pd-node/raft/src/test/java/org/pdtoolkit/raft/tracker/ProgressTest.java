@@ -10,14 +10,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.raft.invariant.InvariantViolation;
 
-/** States, indexes and the window of one follower. */
+/** Tests the states, indexes and inflight window of one follower's progress. */
 class ProgressTest {
     private static Progress progress(ProgressState state, long match, long next) {
         Progress progress = new Progress(next, 4, 0);
         progress.reset(match, next);
         switch (state) {
             case PROBE -> {
-                // As it starts.
+                // PROBE is the initial state.
             }
             case REPLICATE -> {
                 progress.becomeReplicate();
@@ -129,7 +129,7 @@ class ProgressTest {
         assertTrue(progress.canBumpCommit(9));
         progress.sentCommit(5);
         assertFalse(progress.canBumpCommit(9));
-        // What was sent may be lost.
+        // The commit index that was sent may have been lost.
         progress.becomeProbe();
         assertEquals(3, progress.sentCommit());
     }

@@ -112,7 +112,7 @@ class RegisterHistoryTest {
         assertTrue(history.isLinearizable());
     }
 
-    /** Against all orders, on histories small enough for that. */
+    /** Compares the checker with a brute-force search over all orders, on small histories. */
     @Test
     void agreesWithTryingEveryOrder() {
         Random random = new Random(5);

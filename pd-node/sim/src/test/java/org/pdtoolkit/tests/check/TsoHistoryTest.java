@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The checker must find what it is there to find. */
+/** Tests that the checker detects duplicate and out-of-order timestamps. */
 class TsoHistoryTest {
     @Test
     void acceptsDisjointAndOrderedTimestamps() {

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who is sound, and which changes of the members may still come: so that nothing is asked and
- * nothing breaks that would leave the group without a quorum for good.
+ * Tracks healthy members and pending membership changes, so that no request or fault causes a
+ * permanent loss of quorum.
  */
 final class Census {
     enum Kind {
@@ -19,22 +19,22 @@ final class Census {
     }
 
     /**
-     * A change that was asked for.
+     * A requested membership change.
      *
-     * @param id whom it concerns; 0 for an addition
+     * @param id the target member; 0 for an addition
      */
     record Step(Kind kind, long id) {}
 
     private final MemberHistory history;
     private final List<Node> nodes;
 
-    /** Asked for, outcome not known yet; asked again until it is. */
+    /** The change whose outcome is unknown. It is retried until the outcome is known. */
     private Step pending;
 
-    /** Peer URLs of voters whose addition failed for all that is known, but may come about. */
+    /** Peer URLs of voters whose addition has an unknown outcome and may still be applied. */
     private final List<String> floating = new ArrayList<>();
 
-    /** Whether the member that is being removed may become a voter before it is gone. */
+    /** Whether the member being removed may still be promoted before its removal. */
     private boolean lateVoter;
 
     Census(MemberHistory history, List<Node> nodes) {
@@ -55,7 +55,7 @@ final class Census {
         pending = step;
     }
 
-    /** Gives up a promotion, which may yet come about, by removing the learner. */
+    /** Abandons a promotion, which may still be applied, by removing the learner. */
     void removeInstead() {
         lateVoter = true;
         pending = new Step(Kind.REMOVE, pending.id());

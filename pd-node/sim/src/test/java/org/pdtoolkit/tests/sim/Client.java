@@ -9,7 +9,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
-/** Somebody who asks one thing after the other, of whichever member answers. */
+/** A simulated client that sends one request at a time, and switches members after a failure. */
 abstract class Client {
     private static final long PATIENCE = 2 * World.SECOND;
     private static final long DELAY_MAX = 2 * World.MILLI;
@@ -22,7 +22,7 @@ abstract class Client {
     private boolean stopped;
 
     /**
-     * @param pause longest time between an answer and the next request
+     * @param pause the maximum time between a response and the next request
      */
     Client(World world, List<Node> nodes, long pause) {
         this.world = world;
@@ -44,7 +44,7 @@ abstract class Client {
         stopped = true;
     }
 
-    /** Sends the next request; its outcome must lead to {@link #again}. */
+    /** Sends the next request. Its completion must call {@link #again}. */
     protected abstract void next(Node target);
 
     protected final void again() {
@@ -61,7 +61,7 @@ abstract class Client {
                 });
     }
 
-    /** Calls a member over a network that delays only. */
+    /** Calls a member over a network that delays messages but does not drop them. */
     protected final <T> void call(
             Node target, Supplier<CompletableFuture<T>> request, BiConsumer<T, Throwable> outcome) {
         boolean[] over = {false};
@@ -81,7 +81,8 @@ abstract class Client {
                 PATIENCE,
                 "patience",
                 () -> {
-                    // Nearly all are answered, and a stack trace costs more than a call.
+                    // Check first: most calls have completed, and creating a stack trace is
+                    // expensive.
                     if (!over[0]) {
                         once.accept(null, new IllegalStateException("no answer"));
                     }
@@ -120,7 +121,7 @@ abstract class Client {
                 : failure;
     }
 
-    /** Whether a request that failed so may have taken effect, or still will. */
+    /** Returns whether a request with this failure may have taken effect, or may still do so. */
     protected final boolean outcomeUnknown(Throwable failure) {
         if (failure instanceof KvException refused) {
             return refused.error().outcomeUnknown();

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 
 /**
- * For how long no member serves when the leader is gone, and what must not cost a leader its place.
- * Times in ticks, of which an election timeout has ten.
+ * Measures how long no member serves after a leader failure, and tests that minor faults do not
+ * cause an election. Times are in ticks, and an election timeout is ten ticks.
  */
 @Tag("slow")
 class FailoverTest {
@@ -31,18 +31,18 @@ class FailoverTest {
         Configurator.setRootLevel(Level.OFF);
     }
 
-    /** Members that have agreed on a leader. At most one ever serves, or the run ends. */
+    /** A cluster with an elected leader. The run fails if two members ever serve at once. */
     private static final class Cluster {
         final World world;
         final Network network;
         final List<Node> nodes = new ArrayList<>();
 
-        /** Who served last, and when it began. */
+        /** The member that served last, and when it started serving. */
         private Node server;
 
         private long servesSince;
 
-        /** When somebody was seen to serve last, and for how long no member had before that. */
+        /** When a member was last seen serving, and the longest period in which none served. */
         private long servedAt;
 
         private long longestGap;
@@ -76,7 +76,7 @@ class FailoverTest {
             nodes.forEach(node -> node.clockRate = 1 + (world.random.nextDouble() - 0.5) / 50);
             nodes.forEach(Node::start);
             await(() -> nodes.stream().anyMatch(Node::serving));
-            // Everybody has heard of it, and how the phases of their clocks lie is chance.
+            // Let all members learn the leader, and randomize the phase of their timers.
             world.runFor(world.between(World.SECOND, 2 * World.SECOND));
         }
 
@@ -105,7 +105,9 @@ class FailoverTest {
             }
         }
 
-        /** Ticks from {@code fault}, which strikes the leader, until another member serves. */
+        /**
+         * Injects {@code fault} into the leader, and returns the ticks until another member serves.
+         */
         double replaced(BiConsumer<Cluster, Node> fault) {
             Node old = leader();
             fault.accept(this, old);
@@ -116,8 +118,8 @@ class FailoverTest {
     }
 
     /**
-     * One for the vote of another member; and one for the entry with which a new leader begins,
-     * together with all that it writes as PD leader. Messages take up to a tenth of a write each.
+     * One write persists another member's vote. The other persists the new leader's first entry
+     * together with its writes as PD leader. Each message takes up to a tenth of a write.
      */
     @Test
     void aTransferWaitsForTwoWritesOfTheLog() {
@@ -162,13 +164,18 @@ class FailoverTest {
         assertAtMost(11, 14, sorted(3, (cluster, leader) -> leader.pause(30 * World.SECOND)));
     }
 
-    /** It is silent from its next write on, and writes at least once in an election timeout. */
+    /**
+     * The leader stops sending at its next write, and it writes at least once per election timeout.
+     */
     @Test
     void aLeaderWhoseDiskHangsIsReplacedWithinTwoElectionTimeouts() {
         assertAtMost(15, 20, sorted(3, (cluster, leader) -> leader.stickDisk(30 * World.SECOND)));
     }
 
-    /** What happens to members again and again while the leader must stay. */
+    /**
+     * Repeatedly injects {@code trouble} into random members, and asserts that the term does not
+     * change.
+     */
     private static void assertKeepsItsLeader(BiConsumer<Cluster, Node> trouble) {
         for (long seed = 1; seed <= SEEDS / 2; seed++) {
             Cluster cluster = new Cluster(seed, 3);
@@ -200,7 +207,9 @@ class FailoverTest {
                 });
     }
 
-    /** A firewall that resets connections looks like a dead process, but the leader is heard. */
+    /**
+     * A firewall that resets connections looks like a dead process, but heartbeats still arrive.
+     */
     @Test
     void aLeaderThatOnlySeemsGoneKeepsItsPlace() {
         assertKeepsItsLeader(
@@ -219,7 +228,7 @@ class FailoverTest {
                 });
     }
 
-    /** Always the same one, so that the leader keeps a quorum. */
+    /** Returns the same follower every time, so that the leader keeps its quorum. */
     private static Node follower(Cluster cluster) {
         Node leader = cluster.leader();
         return cluster.nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();

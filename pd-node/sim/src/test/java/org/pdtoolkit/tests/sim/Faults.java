@@ -2,13 +2,13 @@ package org.pdtoolkit.tests.sim;
 
 import java.util.List;
 
-/** What goes wrong, decided by chance. At most so much at once that a quorum comes back. */
+/** Injects random faults, limited so that the cluster can always regain its quorum. */
 final class Faults {
     private final World world;
     private final Network network;
     private final List<Node> nodes;
 
-    /** {@code null} while the members stay the same. */
+    /** {@code null} if the run has no membership changes. */
     private final Census census;
 
     private final long paceMax;
@@ -22,7 +22,7 @@ final class Faults {
         this.paceMax = world.magnitude(World.SECOND / 2, 6 * World.SECOND);
     }
 
-    /** Sets what is always a little wrong in this run, then begins with the rest. */
+    /** Sets the background fault rates for this run, then starts injecting faults. */
     void start() {
         network.loss = world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1;
         network.repeat = world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1;
@@ -31,7 +31,7 @@ final class Faults {
         again();
     }
 
-    /** What is always a little wrong with one member. */
+    /** Sets one member's background faults: clock skew, disk latency and thread stalls. */
     void surround(Node node) {
         if (!over) {
             node.clockRate = 1 + (world.random.nextDouble() - 0.5) / 50;
@@ -54,7 +54,7 @@ final class Faults {
                 });
     }
 
-    /** No fault begins any more, and those of the surroundings end. */
+    /** Stops injecting faults and clears the network, disk and stall faults. */
     void heal() {
         over = true;
         network.heal();
@@ -69,7 +69,7 @@ final class Faults {
         return nodes.get(world.random.nextInt(nodes.size()));
     }
 
-    /** Most often a leader: the others have less to do wrong. */
+    /** Picks a node, usually the leader, where faults are most likely to expose bugs. */
     private Node victim() {
         if (world.chance(0.6)) {
             for (Node node : nodes) {
@@ -170,7 +170,7 @@ final class Faults {
         network.cut(anyNode(), anyNode(), someTime());
     }
 
-    /** A and B, B and C hear each other, A and C do not. */
+    /** Cuts the link between two nodes in both directions. Both can still reach the others. */
     private void cutBridge() {
         world.count("fault.cut between two");
         Node one = victim();
@@ -255,7 +255,7 @@ final class Faults {
             }
         }
         if (world.chance(0.4)) {
-            // The order may have left; who gave it hears nothing of what comes of it.
+            // Isolate the old leader, which may have sent TimeoutNow but will not learn the result.
             world.at(
                     world.magnitude(World.MILLI, 100 * World.MILLI),
                     "cut off",
@@ -277,7 +277,7 @@ final class Faults {
                 });
     }
 
-    /** Only while the others are a quorum without this one, for good. */
+    /** Corrupts the node's disk, but only if the others can keep a quorum without it. */
     private void damage(Node node) {
         if (node.isDamaged() || !mayLose(node)) {
             return;

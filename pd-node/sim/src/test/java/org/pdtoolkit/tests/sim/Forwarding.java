@@ -18,11 +18,14 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
 
-/** The seams of a member, each passing everything on, for subclasses that change one thing. */
+/**
+ * Forwarding wrappers for a member's interfaces. A subclass overrides one method to alter its
+ * behaviour.
+ */
 final class Forwarding {
     private Forwarding() {}
 
-    /** A storage with other parts. */
+    /** A storage whose log and ordered store are replaced. */
     record Parts(LogStore log, OrderedStore ordered, Storage whole) implements Storage {
         @Override
         public SnapshotStore snapshots() {

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Asks for ids, which no client may get twice. */
+/** Allocates ids and checks that none is issued twice. */
 final class IdClient extends Client {
-    /** Last id of each answer, with its first. */
+    /** The allocated id ranges, each as its first and last id. */
     private final TreeMap<Long, Long> given;
 
     IdClient(World world, List<Node> nodes, TreeMap<Long, Long> given) {

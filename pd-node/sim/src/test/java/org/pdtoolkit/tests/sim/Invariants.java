@@ -16,8 +16,8 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * What must hold over all members and all their lives, told from what they write to their disks and
- * say to each other (Raft figure 3, and what the runtime adds to it).
+ * Checks safety invariants across all members and restarts, by observing their disk writes and
+ * messages. Covers figure 3 of the Raft paper and the runtime's additional guarantees.
  */
 final class Invariants {
     private record Position(long term, long index) {}
@@ -33,7 +33,8 @@ final class Invariants {
     /**
      * An entry that some member has applied.
      *
-     * @param inTerm term of the first member that applied it: committed then or before
+     * @param inTerm the term of the first member that applied it, which bounds the term of its
+     *     commit
      */
     private record Applied(long term, long inTerm) {}
 
@@ -48,12 +49,12 @@ final class Invariants {
     private final Map<Integer, Long> members = new TreeMap<>();
     private final MemberHistory history;
 
-    /** By node: what it had applied when it last voted for itself, and in which term. */
+    /** By node: the term in which it last voted for itself, and its applied index at that time. */
     private final Map<Integer, Position> candidacies = new HashMap<>();
 
     /**
-     * @param sameBatches whether an entry makes the same writes at every member, which is so unless
-     *     each compacts its history in its own time
+     * @param sameBatches whether an entry produces the same writes on every member, which holds
+     *     unless history compaction is enabled
      */
     Invariants(World world, MemberHistory history, boolean sameBatches) {
         this.world = world;
@@ -69,12 +70,12 @@ final class Invariants {
         return leaderOfTerm.size();
     }
 
-    /** Last index that any member has applied. */
+    /** Returns the highest index that any member has applied. */
     long lastApplied() {
         return applied.isEmpty() ? 0 : applied.lastKey();
     }
 
-    /** A member has opened its disk: what it had confirmed must be there. */
+    /** Checks that a restarted member still has its confirmed term and vote. */
     void onOpened(Node node, LogStore log) {
         logs.put(node.number, log);
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
@@ -94,7 +95,7 @@ final class Invariants {
         logs.remove(node.number);
     }
 
-    /** A member is about to write these entries over what its log has there. */
+    /** Checks that the entries about to be written do not overwrite an applied entry. */
     void onOverwrite(Node node, LogStore log, List<LogRecord> entries) {
         for (LogRecord entry : entries) {
             Applied committed = applied.get(entry.index());
@@ -107,7 +108,7 @@ final class Invariants {
         }
     }
 
-    /** A write of hard state and entries is confirmed. */
+    /** Checks a confirmed write of hard state and entries. */
     void onAppend(Node node, HardState state, long termBefore, List<LogRecord> entries) {
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
         world.check(
@@ -186,7 +187,8 @@ final class Invariants {
         for (Map.Entry<Long, Applied> entry : applied.tailMap(log.firstIndex()).entrySet()) {
             long index = entry.getKey();
             Applied committed = entry.getValue();
-            // One who was stuck may speak late: what was committed after him he need not have.
+            // A stalled leader may send its first message late, and need not have entries of later
+            // terms.
             world.check(
                     committed.inTerm() >= term
                             || (index <= log.lastIndex() && log.term(index) == committed.term()),
@@ -211,7 +213,7 @@ final class Invariants {
         history.checkElected(node, voters, candidacy.index(), log);
     }
 
-    /** A member has applied an entry, or opened a storage, or replaced its content. */
+    /** Called after a member applies an entry, opens its storage or installs a snapshot. */
     void onStored(Node node, OrderedStore store, Batch batch) {
         long index = store.applied().index();
         boolean concerned =
@@ -224,11 +226,11 @@ final class Invariants {
         history.onApplied(node.memberId(), index);
     }
 
-    /** A member is about to apply an entry. */
+    /** Called before a member applies an entry. */
     void onApply(Node node, long indexBefore, AppliedState at, Batch batch) {
         world.check(
                 at.index() == indexBefore + 1,
-                () -> node.name + " applies " + at.index() + " behind " + indexBefore);
+                () -> node.name + " applies " + at.index() + " after " + indexBefore);
         onApplied(node, at);
         if (sameBatches) {
             int hash = batch.writes().hashCode();

@@ -10,11 +10,11 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.tests.check.RegisterHistory;
 
-/** Reads, writes, deletes and compares-and-sets a few keys, and remembers what it was told. */
+/** Runs reads, writes, deletes and compare-and-sets on a few keys, and records the responses. */
 final class KvClient extends Client {
     static final int KEYS = 5;
 
-    /** What all clients of one run were told. */
+    /** The responses that all clients received in one run. */
     static final class History {
         private final TreeMap<Integer, RegisterHistory> registers = new TreeMap<>();
         private final List<long[]> writes = new ArrayList<>();
@@ -29,7 +29,7 @@ final class KvClient extends Client {
             return answered;
         }
 
-        /** Revisions of answered writes. */
+        /** Returns the revisions of the acknowledged writes. */
         List<Long> revisions() {
             return writes.stream().map(write -> write[2]).toList();
         }
@@ -43,7 +43,7 @@ final class KvClient extends Client {
             checkRevisions(world);
         }
 
-        /** A write that began after another was answered has the greater revision. */
+        /** Checks that a write started after another was acknowledged has a higher revision. */
         private void checkRevisions(World world) {
             List<long[]> byEnd = new ArrayList<>(writes);
             byEnd.sort((a, b) -> Long.compare(a[1], b[1]));

@@ -7,16 +7,16 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 
 /**
- * Holds a key by a lease: as long as its renewals are answered in time, the key must be there.
+ * Keeps a key alive with a lease, and checks that the key exists while renewals succeed in time.
  *
- * <p>A renewal is good for the lease's time from when it was sent, by the slowest clock.
+ * <p>A renewal is valid for the lease's TTL from when it was sent, measured on the slowest clock.
  */
 final class LeaseClient extends Client {
     private static final double CLOCK_MARGIN = 0.97;
 
     private final int number;
 
-    /** Another one for each lease: an earlier write may still be under way. */
+    /** Each lease uses a new key, because an earlier write may still be in flight. */
     private Bytes key;
 
     private long lease;
@@ -64,7 +64,7 @@ final class LeaseClient extends Client {
     }
 
     private void attach(Node target) {
-        // What arrives late must be what was sent: by then there may be another lease and key.
+        // Build the request now, because the lease and key may change before it is delivered.
         Op.Put put = Op.Put.of(key, Bytes.ofLong(lease), lease);
         this.<OpResult.Put>call(
                 target,

@@ -13,18 +13,18 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.sim.Census.Kind;
 import org.pdtoolkit.tests.sim.Census.Step;
 
-/** An operator: adds, promotes, moves, replaces and removes members. */
+/** A simulated operator that adds, promotes, moves, replaces and removes members. */
 final class MemberClient extends Client {
     private static final int VOTERS_MAX = 7;
     private static final int FLOATING_MAX = 2;
     private static final long START_DELAY_MAX = 3 * World.SECOND;
 
-    /** Starts the node of a member that was added. */
+    /** Creates the node for an added member. */
     interface Newcomers {
         Node create(String name, ColdStart.Joining joining);
     }
 
-    /** How an id was made, to make it again. */
+    /** The inputs from which a member id was derived, so that the id can be reproduced. */
     private record Made(long id, List<String> urls, long second) {}
 
     private final MemberHistory history;
@@ -37,7 +37,7 @@ final class MemberClient extends Client {
     /** Name of a member that was removed because its disk was damaged. */
     private String vacancy;
 
-    /** An attempt at the pending step may have left a proposal behind. */
+    /** Whether an earlier attempt at the pending step may still be applied. */
     private boolean maybeDone;
 
     private boolean tidying;
@@ -57,12 +57,12 @@ final class MemberClient extends Client {
         this.names = nodes.size();
     }
 
-    /** From here on only removes members that are gone for good. */
+    /** From now on, only removes permanently failed members. */
     void tidyUp() {
         tidying = true;
     }
 
-    /** Every member has a node that can run, and nothing is under way. */
+    /** Returns whether every member has a working node and no change is pending. */
     boolean isTidy() {
         MemberHistory.Version latest = history.latest();
         return census.pending() == null && latest != null && broken(latest) == null;
@@ -73,7 +73,8 @@ final class MemberClient extends Client {
         nodes.removeIf(node -> node.hasEnded() && world.chance(0.3));
         MemberHistory.Version latest = history.latest();
         if (latest == null || nodes.stream().anyMatch(MemberClient::isYetToStart)) {
-            // A founder that has not started yet is not a member without a node.
+            // Wait until all initial members have started, so that none is mistaken for a failed
+            // member.
             again();
             return;
         }
@@ -119,7 +120,7 @@ final class MemberClient extends Client {
         return version.members().stream().filter(m -> m.id() == id).findFirst().orElse(null);
     }
 
-    /** A member without a node, or whose disk is damaged. */
+    /** Returns a member that has no node or has a damaged disk, or {@code null}. */
     private Member broken(MemberHistory.Version latest) {
         for (Member member : latest.members()) {
             Node node = census.nodeOf(member.id());
@@ -293,7 +294,10 @@ final class MemberClient extends Client {
         world.at(world.magnitude(World.MILLI, START_DELAY_MAX), "start", node::start);
     }
 
-    /** Asks for a member that gets the id of a removed one, its clock being what it was then. */
+    /**
+     * Tries to add a member with the id of a removed one, by setting the clock back to its
+     * creation.
+     */
     private void comeBack(Node target) {
         List<Made> removed = made.stream().filter(m -> history.isRemoved(m.id())).toList();
         if (removed.isEmpty()) {
@@ -321,7 +325,7 @@ final class MemberClient extends Client {
     }
 
     /**
-     * What a strict group must refuse on the spot, whichever member is asked: too few are started.
+     * Tries a change that strict mode must reject immediately because too few members have started.
      */
     private void tryForbidden(Node target) {
         boolean removal = world.chance(0.5);

@@ -25,16 +25,16 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * The member lists that the log makes, one after the other, told from what the members store: one
- * chain for all, each link one change, and no member in it who was removed.
+ * The sequence of member lists, reconstructed from the members' stores. Checks that all members
+ * agree on the sequence, that each step is one change, and that no removed member returns.
  */
 final class MemberHistory {
-    /** How long a removed leader's fence may outlast its removal, with clocks apart. */
+    /** How long a removed leader's fence may outlast its removal, allowing for clock skew. */
     private static final long GRACE = 2 * World.SECOND;
 
     private static final Bytes REMOVED = Bytes.utf8("removed/");
 
-    /** The list as of an applied index, and who had been removed by then. */
+    /** The member list and the removed ids as of an applied index. */
     record Version(long index, List<Member> members, Set<Long> removed) {
         Set<Long> ids(boolean learners) {
             Set<Long> ids = new TreeSet<>();
@@ -56,21 +56,21 @@ final class MemberHistory {
     private final TreeMap<Long, Version> versions = new TreeMap<>();
     private final Map<Long, Long> removedAt = new HashMap<>();
 
-    /** By index of a change: voters of the group it makes that have not applied it. */
+    /** By the index of a change: the voters of the new configuration that have not applied it. */
     private final TreeMap<Long, Set<Long>> unaware = new TreeMap<>();
 
-    /** By removed id: when the last of them had applied its removal. */
+    /** By removed id: when the last remaining voter applied the removal. */
     private final Map<Long, Long> goneSince = new HashMap<>();
 
     /**
-     * @param founders number of the log's first entries that together make the first list
+     * @param founders the number of initial members, each of which is added by one log entry
      */
     MemberHistory(World world, int founders) {
         this.world = world;
         this.founders = founders;
     }
 
-    /** The last list that any member has applied; {@code null} before the first. */
+    /** Returns the latest list that any member has applied, or {@code null} before the first. */
     Version latest() {
         return versions.isEmpty() ? null : versions.lastEntry().getValue();
     }
@@ -79,15 +79,15 @@ final class MemberHistory {
         return removedAt.containsKey(id);
     }
 
-    /** Whether {@code list} was the list at that index or later. */
+    /** Returns whether {@code list} was the member list at {@code index} or later. */
     boolean isSince(long index, List<Member> list) {
         return versions.tailMap(versions.floorKey(index)).values().stream()
                 .anyMatch(version -> version.members().equals(list));
     }
 
-    // ---- what members store -------------------------------------------------------------------
+    // ---- stored member lists ------------------------------------------------------------------
 
-    /** A member has stored, or found in its storage, what it has applied. */
+    /** Checks the member list that a member has just stored or loaded. */
     void onStored(Node node, OrderedStore store) {
         AppliedState at = store.applied();
         if (at.index() < founders) {
@@ -163,14 +163,14 @@ final class MemberHistory {
         }
     }
 
-    /** Voters that have not applied every removal and every change of the voters yet. */
+    /** Returns the voters that have not yet applied every removal and voter change. */
     Set<Long> unaware() {
         Set<Long> all = new TreeSet<>();
         unaware.values().forEach(all::addAll);
         return all;
     }
 
-    /** A member has applied that much. */
+    /** Records that a member has applied the log up to {@code index}. */
     void onApplied(long id, long index) {
         if (unaware.isEmpty()) {
             return;
@@ -189,10 +189,11 @@ final class MemberHistory {
         return versions.containsKey(index);
     }
 
-    // ---- what removed members may do ----------------------------------------------------------
+    // ---- checks on removed members ------------------------------------------------------------
 
     /**
-     * A member answers, as only a leader or who asked it can, a question asked at {@code asked}.
+     * Checks that a member that served a request sent at {@code asked} had not been removed by
+     * then.
      */
     void checkMayAnswer(Node node, long asked) {
         Long since = goneSince.get(node.memberId());
@@ -201,7 +202,9 @@ final class MemberHistory {
                 () -> node.name + " serves, although it was removed and all others know");
     }
 
-    /** Voters elect a leader only if they are a majority of a group that it may know of. */
+    /**
+     * Checks that a leader's voters form a majority of a configuration that the leader may know.
+     */
     void checkElected(Node node, Set<Long> voters, long appliedBefore, LogStore log) {
         Map.Entry<Long, Version> known = versions.floorEntry(appliedBefore);
         if (known == null) {
@@ -219,13 +222,16 @@ final class MemberHistory {
         return voters.stream().filter(group::contains).count() > group.size() / 2;
     }
 
-    /** A change takes effect in the core a little before anybody has stored it. */
+    /**
+     * Returns the configurations in the log that no member has stored yet. The core applies them
+     * first.
+     */
     private List<Set<Long>> groupsAhead(LogStore log) {
         List<Set<Long>> groups = new ArrayList<>();
         Set<Long> group = latest().voters();
         long from = Math.max(log.firstIndex(), versions.lastKey() + 1);
         if (from > log.lastIndex()) {
-            // It wins a vote of long ago, and is about to hear of what came since.
+            // The node won an old election and has not yet received the later entries.
             return groups;
         }
         for (LogRecord record : log.read(from, log.lastIndex() + 1, Long.MAX_VALUE)) {

@@ -4,26 +4,26 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.storage.Storage;
 
-/** A bug planted at the seams of a member, to see whether the simulation notices. */
+/** A bug injected at a member's interfaces, to verify that the simulation detects it. */
 interface Mutation {
     Mutation NONE = new Mutation() {};
 
-    /** The storage as the member gets it. */
+    /** Wraps the storage that the member uses. */
     default Storage storage(Storage real) {
         return real;
     }
 
-    /** The store as clients get it. */
+    /** Wraps the store that clients use. */
     default ReplicatedKv clients(ReplicatedKv real) {
         return real;
     }
 
-    /** The store as the placement layer gets it. */
+    /** Wraps the store that the placement layer uses. */
     default ReplicatedKv placement(ReplicatedKv real) {
         return real;
     }
 
-    /** The group as the placement layer sees it. */
+    /** Wraps the placement layer's view of the Raft group. */
     default Consensus placement(Consensus real) {
         return real;
     }

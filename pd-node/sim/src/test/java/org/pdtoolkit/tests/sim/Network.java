@@ -18,11 +18,11 @@ import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /**
- * Links between the nodes. Fault model: any message may be lost, delayed by up to seconds, repeated
- * or overtaken; each direction of each link may be cut. What arrives is what was sent.
+ * The simulated network. Any message may be dropped, delayed by seconds, duplicated or reordered,
+ * and each direction of a link may be cut. Messages are never corrupted.
  *
- * <p>Forwarded proposals are never repeated: TCP does not, and nothing above tells a second one
- * from another request.
+ * <p>Forwarded proposals are never duplicated, because TCP does not duplicate and the upper layers
+ * cannot detect a duplicate.
  */
 final class Network {
     private static final long DELAY_MIN = 50 * World.MICRO;
@@ -36,7 +36,7 @@ final class Network {
     private final Map<Long, Node> byMember = new TreeMap<>();
     private final TreeMap<Integer, Integer> cut = new TreeMap<>();
 
-    /** When each link that was ever cut became whole again. */
+    /** When each previously cut link was restored. */
     private final Map<Integer, Long> wholeSince = new HashMap<>();
 
     double loss;
@@ -60,7 +60,7 @@ final class Network {
         return from.number << 16 | to.number;
     }
 
-    /** Cuts one direction for a while; cuts of the same link add up. */
+    /** Cuts one direction of a link for the given time. Cuts of the same link may overlap. */
     void cut(Node from, Node to, long nanos) {
         cut.merge(link(from, to), 1, Integer::sum);
         world.at(
@@ -84,9 +84,7 @@ final class Network {
                 : world.between(DELAY_MIN, DELAY_MAX);
     }
 
-    /**
-     * {@code node} connects to the others anew: a member that knows that it was removed says so.
-     */
+    /** Reconnects {@code node} to its peers. A peer that knows of its removal reports it. */
     void greet(Node node) {
         long id = node.memberId();
         for (Node other : List.copyOf(byMember.values())) {
@@ -101,7 +99,7 @@ final class Network {
         }
     }
 
-    /** What one run of a node sees of the network. */
+    /** Returns the network interface for one run of a node. */
     PeerNetwork port(Node self, long memberId, PeerHandler handler) {
         byMember.put(memberId, self);
         return new Port(self, self.life(), memberId, handler);
@@ -122,7 +120,7 @@ final class Network {
 
         @Override
         public void listen(InetSocketAddress address) {
-            // Reached by its member id.
+            // Simulated nodes are addressed by member id.
         }
 
         @Override
@@ -132,7 +130,7 @@ final class Network {
 
         @Override
         public void addPeer(long id, List<URI> urls) {
-            // Whoever has a number can be reached.
+            // Every simulated node is already reachable by its member id.
         }
 
         @Override
@@ -196,7 +194,7 @@ final class Network {
 
         @Override
         public void flush() {
-            // Every message travels by itself.
+            // Messages are not buffered.
         }
 
         @Override
@@ -244,9 +242,10 @@ final class Network {
                         to.arrive(
                                 () -> {
                                     boolean removed = to.handler.isDismissed(message.from());
-                                    // A connection may have lasted since before the removal.
+                                    // A connection from before the removal may still be open.
                                     if (!removed || world.chance(0.5)) {
-                                        // Told with each greeting, before any message.
+                                        // The real transport reports the promise in the handshake,
+                                        // before any message.
                                         to.handler.onPromise(message.from(), promiseMillis);
                                         to.handler.onMessage(message);
                                     }
@@ -287,7 +286,7 @@ final class Network {
         }
 
         /**
-         * @param kept pieces after which the connection breaks, -1 for all of them
+         * @param kept the number of chunks after which the connection breaks, or -1 if it does not
          */
         private boolean receive(Message message, List<byte[]> pieces, int kept, Node to) {
             try (PeerHandler.SnapshotSink sink = to.handler.receiveSnapshot(message)) {
@@ -305,7 +304,7 @@ final class Network {
             }
         }
 
-        /** Tells the sender once what became of a snapshot. */
+        /** Reports the result of a snapshot to its sender, once. */
         private final class Report {
             private final long to;
             private boolean sent;
@@ -336,7 +335,7 @@ final class Network {
 
         @Override
         public void close() {
-            // Dead nodes are cut off by their life.
+            // Messages from a stopped process are already filtered by its life number.
         }
     }
 }

@@ -30,17 +30,17 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /**
- * One member. Real: everything from {@link NodeRuntime} and {@link PlacementDriver} down to the
- * bytes that the storage writes. Simulated: the environment that they get.
+ * One simulated member. Everything from {@link NodeRuntime} and {@link PlacementDriver} down to the
+ * storage files is production code. Only their environment is simulated.
  *
- * <p>A member has several <em>lives</em>, one for each start of its process. Whatever belongs to an
- * earlier life is ignored, or ends by {@link Killed} when it comes back from a blocking call.
+ * <p>Each start of the process is a new <em>life</em>. Tasks from an earlier life are ignored, or
+ * throw {@link Killed} when they return from a blocking call.
  */
 final class Node {
     private static final long WALL_START_MILLIS = 1_700_000_000_000L;
     private static final long PLACEMENT_TICK = 10 * World.MILLI;
 
-    /** Ends what was under way when the process died. */
+    /** Unwinds the tasks that were running when the process died. */
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -49,7 +49,7 @@ final class Node {
         }
     }
 
-    /** A worker of the running life. */
+    /** A worker of the current life. */
     private static final class Slot {
         private final Worker worker;
         private boolean scheduled;
@@ -86,23 +86,23 @@ final class Node {
     private boolean ownerBusy;
     private boolean observing;
 
-    /** How much faster than true time this member's clock runs. */
+    /** The speed of this member's clock relative to simulated time. */
     double clockRate = 1;
 
     long wallOffsetMillis;
 
-    /** Chance that a disk operation takes noticeable time, and at most how long. */
+    /** The probability that a disk operation is slow, and its maximum duration. */
     double slowDisk;
 
     long slowDiskMax = 1;
 
-    /** What a write of the log takes at least. */
+    /** The minimum duration of a log write. */
     long logWriteNanos;
 
-    /** When the disk answers again. */
+    /** When the stalled disk responds again. */
     private long stuckUntil;
 
-    /** Chance that the owner or a caller stalls where it reads the clock. */
+    /** The probability that a placement thread stalls when it reads the clock. */
     double stalls;
 
     Node(
@@ -126,7 +126,7 @@ final class Node {
         return life;
     }
 
-    /** When its process began. */
+    /** Returns when the current process started. */
     long startedAt() {
         return startedAt;
     }
@@ -139,12 +139,12 @@ final class Node {
         return pauses > 0;
     }
 
-    /** Whether it refused to start on a damaged disk: out for good. */
+    /** Returns whether the node failed permanently because its disk is damaged. */
     boolean isLost() {
         return lost;
     }
 
-    /** Whether it was told that it was removed, and ended. */
+    /** Returns whether the node exited after learning of its removal. */
     boolean hasEnded() {
         return ended;
     }
@@ -153,7 +153,7 @@ final class Node {
         return damaged;
     }
 
-    /** Id in the group; 0 for a founder that has not started yet. */
+    /** Returns the member id, or 0 for an initial member that has not started yet. */
     long memberId() {
         long joining = coldStart instanceof Newcomer newcomer ? newcomer.joining.self().id() : 0;
         return invariants.members().getOrDefault(number, joining);
@@ -163,7 +163,7 @@ final class Node {
         return runtime;
     }
 
-    /** The store as a client finds it here. */
+    /** Returns the store that clients of this member use. */
     ReplicatedKv kv() {
         return options.mutation().clients(runtime.kv());
     }
@@ -176,7 +176,7 @@ final class Node {
         return disk;
     }
 
-    /** Whether it would give out a timestamp now. */
+    /** Returns whether the node would issue a timestamp now. */
     boolean serving() {
         if (!isRunning() || isPaused()) {
             return false;
@@ -187,7 +187,7 @@ final class Node {
         return serving;
     }
 
-    // ---- start and end of a life --------------------------------------------------------------
+    // ---- process start and exit ---------------------------------------------------------------
 
     void start() {
         if (running || lost) {
@@ -260,7 +260,7 @@ final class Node {
                 AllocatorPeers.NONE);
     }
 
-    /** The process ends at once; what it wrote without forcing is still there. */
+    /** Kills the process. Unsynced writes survive. */
     void kill() {
         if (running) {
             world.count("fault.kill");
@@ -268,7 +268,7 @@ final class Node {
         }
     }
 
-    /** The machine ends at once; of what was not forced, anything may be there. */
+    /** Cuts the power. Any subset of the unsynced writes may survive. */
     void losePower() {
         if (running) {
             world.count("fault.power loss");
@@ -281,7 +281,7 @@ final class Node {
         return all[world.random.nextInt(all.length)];
     }
 
-    /** Loses power in the middle of a step of the disk soon. */
+    /** Schedules a power loss during one of the next disk operations. */
     void losePowerSoon() {
         disk.losePowerAt(disk.steps() + 1 + world.random.nextInt(30));
     }
@@ -334,7 +334,7 @@ final class Node {
         end(disk.afterKill());
     }
 
-    /** Ends this life if its disk has lost power in whatever was just called. */
+    /** Ends this life if the disk lost power during the preceding call. */
     private void checkPower() {
         if (running && disk.lostPower()) {
             world.count("fault.power loss in a disk step");
@@ -342,7 +342,7 @@ final class Node {
         }
     }
 
-    /** Flips one bit on the media of a member that is down. */
+    /** Flips one bit on the disk of a stopped member. */
     void damage() {
         List<Map.Entry<java.nio.file.Path, Integer>> files =
                 disk.files().entrySet().stream()
@@ -367,7 +367,9 @@ final class Node {
 
     // ---- running ------------------------------------------------------------------------------
 
-    /** Lets another thread of this life, of the network or a timer, do something. */
+    /**
+     * Runs a network or timer task if life {@code mine} is still current. Defers it during a pause.
+     */
     void enter(int mine, Runnable task) {
         if (mine != life || !isRunning()) {
             return;
@@ -392,8 +394,7 @@ final class Node {
     }
 
     /**
-     * Meets the others every so often, and hears from those who know that it was removed. Their old
-     * connections may last.
+     * Periodically reconnects to the peers, which report a removal. Old connections may stay open.
      */
     void greet(long period) {
         world.at(
@@ -405,12 +406,12 @@ final class Node {
                 });
     }
 
-    /** It answers what was asked at {@code asked} in the name of the group. */
+    /** Checks that this member was allowed to serve a request sent at {@code asked}. */
     void answers(long asked) {
         invariants.history().checkMayAnswer(this, asked);
     }
 
-    /** Something comes in from outside; without a life it is lost. */
+    /** Delivers an external event. The event is dropped if the node is down. */
     void arrive(Runnable task) {
         enter(life, task);
     }
@@ -498,7 +499,7 @@ final class Node {
         return WALL_START_MILLIS + world.now() / World.MILLI + wallOffsetMillis;
     }
 
-    /** Stops the whole process for a while. */
+    /** Pauses the whole process for the given time. */
     void pause(long nanos) {
         int mine = life;
         pauses++;
@@ -560,7 +561,7 @@ final class Node {
         }
     }
 
-    /** The start of a member that was added. */
+    /** The cold start of a member that joins an existing cluster. */
     record Newcomer(Joining joining) implements ColdStart {
         @Override
         public Origin origin() {
@@ -611,7 +612,7 @@ final class Node {
 
         @Override
         public void every(int millis, Runnable task) {
-            // Timers of different members must not beat in unison.
+            // Randomize the phase, so that the timers of different members are not synchronized.
             world.at(
                     world.between(0, millis * World.MILLI),
                     "timers start",
@@ -625,14 +626,15 @@ final class Node {
 
         @Override
         public void stopTimer() {
-            // A life ends by a kill.
+            // Simulated processes are always killed, never stopped cleanly.
         }
 
         @Override
         public void await(CompletableFuture<?> done) {
             while (!done.isDone()) {
                 if (slots.stream().filter(slot -> slot.busy).count() > 1 || !world.mayBlock()) {
-                    // The other one waits further down this stack: only a crash undoes the knot.
+                    // The awaited worker is blocked further down this call stack. Only a crash ends
+                    // the deadlock.
                     world.count("fault.kill in a knot");
                     end(disk.afterKill());
                     throw new Killed();

@@ -11,7 +11,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
-/** The storage of a member: its writes take time, and the invariants see them. */
+/** Wraps a member's storage to add write latency and to report writes to the invariant checks. */
 final class ObservedStorage {
     private final Node node;
     private final Invariants invariants;

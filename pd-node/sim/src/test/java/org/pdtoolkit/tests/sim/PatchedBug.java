@@ -4,9 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.pdtoolkit.mutation.PatchedClasses.Patch;
 
-/** Bugs inside a member, planted in its sources. */
+/** Bugs that are injected by patching a member's source code. */
 enum PatchedBug {
-    /** Neither layer stops: the member goes on while the target may lead already. */
+    /**
+     * Neither layer stops serving during a transfer, although the target may already be the leader.
+     */
     TRANSFER_WITHOUT_STOPPING_TIMESTAMPS(
             placement(
                     "election/LeaderElection.java",
@@ -16,13 +18,13 @@ enum PatchedBug {
             member("loop/ConsensusLoop.java", "LEADER && transfer == null", "LEADER")),
 
     /**
-     * Found once, in a leader that was stuck while another renewed the lease. One seed in two
-     * thousand shows it.
+     * A stalled leader revokes a lease that its successor has renewed. This was a real bug, which
+     * about one seed in 2,000 exposes.
      */
     LEASE_ENDED_BY_AN_EARLIER_TERM(
             2_167, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")),
 
-    /** A restarted member gives the id of a removed one again, which the others refuse. */
+    /** A restarted member reuses the id of a removed member, which the others reject. */
     REMOVED_IDS_FORGOTTEN_AT_RESTART(
             7,
             member(
@@ -30,7 +32,9 @@ enum PatchedBug {
                     "removed.add(Bytes.copyOf(key, REMOVED_PREFIX.size(), key.length).toLong());",
                     "")),
 
-    /** A crash between the two leaves a list that never was. */
+    /**
+     * A crash between the two writes leaves a member list that does not match the applied index.
+     */
     MEMBERS_STORED_AFTER_THE_APPLIED_INDEX(
             member(
                     "loop/ApplyLoop.java",
@@ -38,18 +42,18 @@ enum PatchedBug {
                     "membership.apply(item.change(), batch);\n        }\n"
                             + "store.commit(new Batch(), at);\n")),
 
-    /** The core has the new configuration until it is started again. */
+    /** The core uses the new configuration but loses it on restart. */
     CONFIGURATION_NOT_STORED(
             member(
                     "loop/ApplyLoop.java",
                     "item.members() == null\n",
                     "item.members() == null || !applied.confState().isEmpty()\n")),
 
-    /** Its vote is missed by those who do not know yet that they can do without. */
+    /** Members that have not applied the removal yet still need the removed member's vote. */
     REMOVED_MEMBER_LEAVES_AT_ONCE(
             325, member("Removal.java", "if (mostKnow()", "if (true || mostKnow()")),
 
-    /** It is a leader for whoever asks it, although no member. */
+    /** A removed leader keeps serving requests. */
     REMOVED_LEADER_GOES_ON(
             member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
             member("Removal.java", "sinceNanos.compareAndSet(0, context.now() | 1)", "false"));
@@ -66,7 +70,7 @@ enum PatchedBug {
         this.patches = List.of(patches);
     }
 
-    /** Where the search begins: at a seed that shows it. */
+    /** Returns the seed at which the search starts, which is known to expose the bug. */
     long firstSeed() {
         return firstSeed;
     }

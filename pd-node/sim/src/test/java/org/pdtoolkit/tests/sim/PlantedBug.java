@@ -18,7 +18,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
-/** Bugs that others have had, each at the seam where its effect shows. */
+/** Bugs known from other systems, each injected at the interface where it takes effect. */
 enum PlantedBug implements Mutation {
     VOTE_NOT_PERSISTED(1) {
         @Override
@@ -48,7 +48,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    /** The answer comes before the write: what was acknowledged may be lost. */
+    /** The log acknowledges an append before writing it, so acknowledged entries may be lost. */
     WRITE_BEHIND_LOG(11) {
         @Override
         public Storage storage(Storage real) {
@@ -83,7 +83,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    /** The log is cut up to what is applied, not up to what is durable. */
+    /** The log is compacted up to the applied index instead of the durable index. */
     LOG_CUT_BEFORE_SYNC(5) {
         @Override
         public Storage storage(Storage real) {
@@ -92,7 +92,7 @@ enum PlantedBug implements Mutation {
                     new ForwardingOrderedStore(real.ordered()) {
                         @Override
                         public void sync() {
-                            // Forgotten.
+                            // The injected bug: skip the sync.
                         }
 
                         @Override
@@ -113,7 +113,7 @@ enum PlantedBug implements Mutation {
             };
         }
     },
-    /** A write that ran into its time limit is said not to have happened. */
+    /** A write that timed out is reported as not applied. */
     UNKNOWN_OUTCOME_REPORTED_AS_REFUSED(1) {
         @Override
         public ReplicatedKv clients(ReplicatedKv real) {
@@ -174,7 +174,7 @@ enum PlantedBug implements Mutation {
             };
         }
     },
-    /** One and a half election timeouts more than the heartbeats have earned. */
+    /** The fence lasts 1.5 election timeouts longer than the heartbeats justify. */
     FENCE_COUNTED_FROM_THE_REPLY(8) {
         @Override
         public Consensus placement(Consensus real) {
@@ -197,7 +197,7 @@ enum PlantedBug implements Mutation {
         this.firstSeed = firstSeed;
     }
 
-    /** Where the search begins: at a seed that shows it. */
+    /** Returns the seed at which the search starts, which is known to expose the bug. */
     long firstSeed() {
         return firstSeed;
     }
@@ -210,7 +210,7 @@ enum PlantedBug implements Mutation {
         return new Forwarding.Parts(real.log(), ordered, real);
     }
 
-    /** Writes what it was given only when it is asked for the next thing. */
+    /** Delays each write until the next call. */
     private static final class WriteBehindLog extends Forwarding.Log {
         private HardState state;
         private List<LogRecord> entries;
@@ -271,7 +271,7 @@ enum PlantedBug implements Mutation {
         }
     }
 
-    /** Answers a write to one key at once, and carries it out afterwards or never. */
+    /** Acknowledges a write to one key immediately, and performs it later or never. */
     private static final class AnswerFirst extends Forwarding.Kv {
         private final String end;
         private final boolean carriesOut;

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
-/** The simulation finds each of these bugs: else it would prove nothing about their absence. */
+/**
+ * Verifies that the simulation detects each injected bug. Otherwise a passing run would prove
+ * nothing.
+ */
 @Tag("slow")
 class PlantedBugsTest {
     private static final int SEEDS_MAX = 1000;
@@ -37,8 +40,8 @@ class PlantedBugsTest {
     }
 
     /**
-     * Another change of the product may move a bug to other seeds: then the search takes longer, a
-     * quarter of a second a seed, until the new one is written beside the bug.
+     * A change to production code may make other seeds expose a bug. The search then takes about
+     * 0.25 s per extra seed, until the bug's first seed is updated.
      */
     private static void requireFound(Enum<?> bug, long first, long found) {
         assertNotEquals(NONE, found, "not found: " + bug);
@@ -58,7 +61,7 @@ class PlantedBugsTest {
         return (long) product.call("tests.sim.PlantedBugsTest", "firstSeedOfThis", first, seeds);
     }
 
-    /** Called in the loader of the product that is looked at. */
+    /** Runs in the class loader of the patched production code. */
     static long firstSeedOfThis(long first, int seeds) {
         return firstSeedThatShows(Mutation.NONE, first, seeds);
     }

@@ -15,7 +15,10 @@ import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.check.TsoHistory;
 
-/** One cluster, one seed: starts, suffers, heals, and must work again. */
+/**
+ * Runs one cluster with one seed: starts it, injects faults, stops them, and checks that it
+ * recovers.
+ */
 final class Simulation {
     private static final long TROUBLE_MIN = 8 * World.SECOND;
     private static final long TROUBLE_MAX = 40 * World.SECOND;
@@ -40,21 +43,21 @@ final class Simulation {
     private final List<TsoClient> tsoClients = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
 
-    /** {@code null} while the members stay the same, as is {@link #members}. */
+    /** {@code null} if the run has no membership changes, like {@link #members}. */
     private final Census census;
 
     private final MemberClient members;
 
     private int numbers;
 
-    /** Asks only what it is told to, at the end. */
+    /** A client that is only used for the final reads. */
     private final KvClient reader;
 
     Simulation(long seed, Mutation mutation) {
         world = new World(seed);
         boolean compaction = world.chance(0.25);
         int founders = SIZES[world.random.nextInt(SIZES.length)];
-        // The other half is left alone, so that its histories stay what they were.
+        // Only odd seeds change the membership, so that the histories of even seeds stay the same.
         boolean changing = seed % 2 != 0;
         boolean strict = !changing || world.chance(0.4);
         options =
@@ -146,7 +149,7 @@ final class Simulation {
         }
     }
 
-    /** From here on nothing goes wrong; so everything must work soon. */
+    /** Stops all faults, after which the cluster must recover soon. */
     private void heal() {
         faults.heal();
         if (members != null) {
@@ -176,7 +179,9 @@ final class Simulation {
         }
     }
 
-    /** A member that was removed ends; all others are up and agree on who they are. */
+    /**
+     * Checks that removed members exit, and that all others are up and agree on the member list.
+     */
     private void finishMembers() {
         await("members in order", members::isTidy);
         members.stop();

@@ -15,13 +15,13 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.file.FileStorageProvider;
 
 /**
- * How the members of one run are configured.
+ * The configuration of the members in one run.
  *
- * @param size number of founding members
+ * @param size the number of initial members
  * @param mixed whether the members have different election timeouts
- * @param rules what changes of the members must keep
+ * @param rules the limits on membership changes
  * @param compaction whether the history is compacted every few seconds
- * @param mutation the bug planted into the members, if any
+ * @param mutation the bug injected into the members, if any
  */
 record SimulationOptions(
         int size,
@@ -36,7 +36,7 @@ record SimulationOptions(
     private static final int REQUEST_BYTES_MAX = 64 << 10;
     private static final int RETENTION_MILLIS = 3_000;
 
-    /** Small enough for segments to end and the state to be rewritten all the time. */
+    /** Small sizes, so that log segments roll over and the state is rewritten frequently. */
     private static final Map<String, String> STORAGE_OPTIONS =
             Map.of(
                     "segment-bytes", "8192",

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many seeds, each the life of a cluster under faults. */
+/** Runs the cluster simulation with many seeds. */
 @Tag("slow")
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.seeds", 500);
     private static final int LONG_SEEDS = 20_000;
     private static final long LONG_FIRST = 1_000_000;
 
-    /** After so many seeds it says how far it is. */
+    /** The number of seeds between progress reports. */
     private static final int PROGRESS = 1_000;
 
-    /** One bug fails many seeds; a few of them tell enough. */
+    /** Stop after this many failures, because one bug usually fails many seeds. */
     private static final int FAILURES_MAX = 10;
 
     @BeforeAll
@@ -62,12 +62,18 @@ class SimulationTest {
     }
 
     /**
-     * Seeds that show what was found once, if it comes back. 290: an old leader, stuck for a while,
-     * had leases revoked that the new leader had renewed. 1010583: a member that knew that it had
-     * been removed had the longer log, and could not give its vote to the only one left. 1015285: a
-     * removed leader that could not hand over opened its fence again. 1010655: one ended since a
-     * learner knew of its removal, but the only voter did not, and needed its vote. 1004757: one
-     * with an old list took a voter for a learner, and did not end.
+     * Regression seeds for bugs that the simulation has found.
+     *
+     * <ul>
+     *   <li>290: a stalled former leader revoked leases that the new leader had renewed.
+     *   <li>1010583: a member that knew of its removal had the longer log, and could not vote for
+     *       the only remaining member.
+     *   <li>1015285: a removed leader reopened its fence after a failed transfer.
+     *   <li>1010655: a removed member exited after a learner confirmed the removal, but the only
+     *       voter still needed its vote.
+     *   <li>1004757: a removed member with a stale list mistook a voter for a learner, and never
+     *       exited.
+     * </ul>
      */
     @ParameterizedTest
     @ValueSource(longs = {290, 1_004_757, 1_010_583, 1_010_655, 1_015_285})

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.tests.check.TsoHistory;
 
-/** Asks for timestamps. */
+/** A simulated client that requests timestamps. */
 final class TsoClient extends Client {
     private final TsoHistory history = new TsoHistory();
 

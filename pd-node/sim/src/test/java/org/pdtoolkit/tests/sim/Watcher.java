@@ -9,8 +9,8 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Watches every key, at one member after the other, each time from where the last one ended: it
- * must see each revision once, in order, and what every other watcher sees there.
+ * Watches all keys, and resumes at the next revision whenever it switches members. Checks that it
+ * sees each revision once, in order, and with the same events as every other watcher.
  */
 final class Watcher {
     private final World world;
@@ -31,7 +31,7 @@ final class Watcher {
         return new TreeMap<>();
     }
 
-    /** Last revision seen. */
+    /** Returns the last revision seen. */
     long last() {
         return last;
     }

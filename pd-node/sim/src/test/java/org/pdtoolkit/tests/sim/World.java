@@ -6,10 +6,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Virtual time, chance, and the queue of what happens next.
+ * The simulation's virtual clock, random source and event queue.
  *
- * <p>Whoever "blocks" runs the world for a while from inside his call ({@link #runFor}); everything
- * else goes on meanwhile.
+ * <p>A task blocks by calling {@link #runFor}, which runs the other events in the meantime.
  */
 final class World {
     static final long MICRO = 1_000;
@@ -50,12 +49,12 @@ final class World {
         return events;
     }
 
-    /** Hash of everything that has happened, in order. */
+    /** Returns a hash of all events so far, in order. */
     long trace() {
         return trace;
     }
 
-    /** Adds something to the trace that two runs of one seed must agree in. */
+    /** Adds a value to the trace, which must be equal for two runs with the same seed. */
     void trace(long value) {
         trace = (trace ^ value) * 0x9E3779B97F4A7C15L;
         trace ^= trace >>> 29;
@@ -81,17 +80,17 @@ final class World {
         return random.nextLong(from, until);
     }
 
-    /** A duration in {@code [from, until)} whose magnitude is even: short ones are as likely. */
+    /** Returns a log-uniformly distributed duration in {@code [from, until)}. */
     long magnitude(long from, long until) {
         return (long) (from * Math.pow((double) until / from, random.nextDouble()));
     }
 
-    /** Lets {@code task} happen after {@code delay} nanoseconds. */
+    /** Schedules {@code task} to run after {@code delay} nanoseconds. */
     void at(long delay, String what, Runnable task) {
         queue.add(new Event(now + Math.max(0, delay), number++, what, task));
     }
 
-    /** Notes what must not be; the run ends with it, whoever swallows the throw. */
+    /** Records an invariant violation. The run fails even if the returned error is swallowed. */
     AssertionError violation(String what) {
         AssertionError error = new AssertionError(what + ", at " + now / MICRO + " us");
         if (violation == null) {
@@ -106,7 +105,7 @@ final class World {
         }
     }
 
-    /** For what is checked with every event: the text is made only if it is needed. */
+    /** Like {@link #check(boolean, String)}, but builds the message only on failure. */
     void check(boolean holds, Supplier<String> what) {
         if (!holds) {
             throw violation(what.get());
@@ -123,7 +122,7 @@ final class World {
         return depth < DEPTH_MAX;
     }
 
-    /** Runs the world for {@code nanos} from now. */
+    /** Runs the events of the next {@code nanos} nanoseconds. */
     void runFor(long nanos) {
         long end = now + nanos;
         depth++;

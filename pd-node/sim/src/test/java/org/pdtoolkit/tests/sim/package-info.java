@@ -1,9 +1,9 @@
 /**
- * A whole cluster in one thread: real nodes on a simulated network, disk and clock, decided by one
- * seed and exactly repeatable.
+ * Simulates a whole cluster on one thread: real nodes with a simulated network, disk and clock. One
+ * seed determines a run exactly.
  *
- * <p>Start reading at {@link org.pdtoolkit.tests.sim.SimulationTest}, then {@code Simulation}: what
- * happens to the cluster, {@code Node}: what is real and what is not, {@code Invariants}: what must
- * hold.
+ * <p>Start with {@link org.pdtoolkit.tests.sim.SimulationTest}. {@code Simulation} drives a run,
+ * {@code Node} connects the production code to the simulated environment, and {@code Invariants}
+ * holds the safety checks.
  */
 package org.pdtoolkit.tests.sim;
