@@ -59,9 +59,7 @@ final class Solo {
         return this;
     }
 
-    /**
-     * Starts the node from the prepared storage. The default is voter 1 of three, without limits.
-     */
+    /** Starts node 1 from the prepared storage, with the default options. */
     Solo start() {
         return start(1, options -> options);
     }

@@ -138,10 +138,7 @@ public final class ConsensusLoop implements Worker {
 
     // ---- from any thread ----------------------------------------------------------------------
 
-    /**
-     * Schedules a tick. Pending ticks are coalesced, so that a stalled node does not process a
-     * burst.
-     */
+    /** Schedules a tick. Pending ticks are coalesced to avoid a burst after a stall. */
     public void tick() {
         tickDue.set(true);
         mailbox.offer(WAKE);
@@ -195,10 +192,7 @@ public final class ConsensusLoop implements Worker {
         return done;
     }
 
-    /**
-     * Returns whether this thread has processed a tick within the given time. A hung disk prevents
-     * that.
-     */
+    /** Returns whether this thread has ticked within the given time. A hung disk stops ticks. */
     public boolean isAlive(long withinNanos) {
         return installing || context.now() - tickedNanos <= withinNanos;
     }
@@ -208,9 +202,7 @@ public final class ConsensusLoop implements Worker {
         return mailbox.offer(task);
     }
 
-    /**
-     * Records the duration of a peer's {@link VoterPromise}, which depends on the peer's settings.
-     */
+    /** Records the duration of a peer's {@link VoterPromise}, which may differ by member. */
     public void promised(long peer, int millis) {
         promises.put(peer, millis);
     }
@@ -228,8 +220,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     public void reportSnapshot(long peer, boolean success) {
-        // Use an unbounded queue: if the report were dropped, replication to the peer would stay
-        // paused.
+        // Never drop a report: replication to the peer would stay paused.
         snapshotReports.add(new SnapshotReport(peer, success));
         mailbox.offer(WAKE);
     }
@@ -341,8 +332,7 @@ public final class ConsensusLoop implements Worker {
      */
     private void endTerm() {
         if (raft.role() == Role.LEADER) {
-            // Use a voter as the sender: the core ignores non-members, and this member may be
-            // removed.
+            // Use a voter as the sender: this member may have been removed from the core.
             long voter = raft.status().confState().voters().get(0);
             stepNow(
                     Message.builder(MessageType.APP_RESP)
@@ -362,8 +352,7 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (gone && message.type() == MessageType.PROP) {
-            // Return the proposal: a removed member never learns the next leader, but the sender
-            // will.
+            // Return the proposal: only its sender will learn the next leader.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
@@ -409,10 +398,7 @@ public final class ConsensusLoop implements Worker {
         noteLostLeadership(led);
     }
 
-    /**
-     * Starts the voter promise after stepping down, because a leader counts itself in its own
-     * quorum.
-     */
+    /** Starts the voter promise on stepping down, since a leader is part of its own quorum. */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
             promise.heard(context.now());
@@ -475,8 +461,7 @@ public final class ConsensusLoop implements Worker {
         }
         boolean leader = raft.role() == Role.LEADER;
         if (leader && MemberChange.removes(raft.id(), ready.committedEntries())) {
-            // The messages below announce the removal, after which another member may become leader
-            // at once.
+            // Another member may become leader as soon as the messages below announce the removal.
             leaving = true;
             closeFence();
         }
@@ -632,10 +617,7 @@ public final class ConsensusLoop implements Worker {
         }
     }
 
-    /**
-     * Returns the shortest promise in the group, because any member may have been part of the
-     * quorum.
-     */
+    /** Returns the group's shortest promise, since any member may be part of the quorum. */
     private long fenceNanos() {
         int millis = options.promiseMillis();
         for (int promised : promises.values()) {
