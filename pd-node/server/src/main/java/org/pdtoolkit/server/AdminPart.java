@@ -126,8 +126,7 @@ final class AdminPart implements Part {
                         founded,
                         cluster,
                         AdminPart::unixMillis,
-                        () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI,
-                        node.threads().timer()),
+                        () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI),
                 new RecoveryPages(
                         founded,
                         new RecoveryRequests(cluster, stores, () -> unixMillis() * NANOS_PER_MILLI),

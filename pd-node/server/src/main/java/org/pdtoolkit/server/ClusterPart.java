@@ -276,7 +276,7 @@ final class ClusterPart implements Part {
                         streams,
                         new BucketReports(cluster, heartbeats::bucketsReported),
                         replication),
-                new RegionCalls(checks, cluster, follower::inStep, queries, node.threads().timer()),
+                new RegionCalls(checks, cluster, follower::inStep, queries),
                 followers,
                 new SplitCalls(cluster, placement, replication::splitsPaused),
                 new OperatorCalls(cluster, new LongRequests(cluster, node.threads().timer())),

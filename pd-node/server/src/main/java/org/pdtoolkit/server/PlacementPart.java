@@ -51,6 +51,8 @@ import org.pdtoolkit.wire.pdpb.Member;
 final class PlacementPart implements Part {
     private static final Logger LOG = LogManager.getLogger(PlacementPart.class);
 
+    private static final int TICK_MILLIS = 50;
+    private static final int LOCAL_TSO_TICK_MILLIS = 25;
     private static final int STEP_DOWN_SECONDS = 2;
 
     static final TimeSource CLOCKS =
@@ -76,14 +78,12 @@ final class PlacementPart implements Part {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics figures;
     private final MemberClient memberClient;
-    private final TickPace pace;
-    private int tickMillis;
+
     private boolean rehearses;
-    private Runnable stopTicks = () -> {};
 
     PlacementPart(NodeSetup node) {
         this.node = node;
-        pace = new TickPace(node.config().localTso());
+
         allocators =
                 new AllocatorClient(
                         new MemberChannels(node.tls()), node.runtime().consensus().memberId());
@@ -186,7 +186,7 @@ final class PlacementPart implements Part {
             driver.skipPossiblyUsedIds();
         }
         driver.start();
-        node.threads().cluster().execute(this::keepPace);
+        node.threads().cluster().every(tickMillis(), this::tick);
         node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
@@ -194,7 +194,6 @@ final class PlacementPart implements Part {
     private void tick() {
         driver.tick();
         change.poll();
-        keepPace();
         // A member on its own takes over from nobody.
         if (!rehearses && driver.members().size() > 1) {
             rehearses = true;
@@ -202,13 +201,10 @@ final class PlacementPart implements Part {
         }
     }
 
-    private void keepPace() {
-        int millis = pace.next(driver.promoted(), counters.requests());
-        if (millis != tickMillis) {
-            tickMillis = millis;
-            stopTicks.run();
-            stopTicks = node.threads().cluster().every(millis, this::tick);
-        }
+    /** The physical part of timestamps advances only on a tick. */
+    private int tickMillis() {
+        int longest = settings.localTso() ? LOCAL_TSO_TICK_MILLIS : TICK_MILLIS;
+        return (int) Math.min(longest, settings.tsoUpdateIntervalMillis());
     }
 
     /** Gives up the PD leadership. */

@@ -5,9 +5,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.pdtoolkit.placement.PdScheduling;
@@ -16,7 +13,6 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.RegionMessages;
-import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
@@ -40,10 +36,7 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
  * <p>Source: PD's {@code pkg/utils/grpcutil/cluster.go}.
  */
 public final class RegionCalls implements PdCalls {
-    private static final long HOLE_PAUSE_MILLIS = 10;
-    private static final long HOLE_MILLIS = 50;
 
-    private final Retry holes;
     private final PdChecks checks;
     private final PdScheduling cluster;
     private final BooleanSupplier inStep;
@@ -53,12 +46,7 @@ public final class RegionCalls implements PdCalls {
      * @param inStep whether a follower knows all regions of the leader
      */
     public RegionCalls(
-            PdChecks checks,
-            PdScheduling cluster,
-            BooleanSupplier inStep,
-            QueryCounters counters,
-            ScheduledExecutorService timer) {
-        this.holes = new Retry(timer, HOLE_PAUSE_MILLIS, HOLE_MILLIS);
+            PdChecks checks, PdScheduling cluster, BooleanSupplier inStep, QueryCounters counters) {
         this.checks = checks;
         this.cluster = cluster;
         this.inStep = inStep;
@@ -69,7 +57,10 @@ public final class RegionCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         Access access = Access.BOOTSTRAPPED_OR_FOLLOWER;
         table
-                .unaryLater(PDGrpc.getGetRegionMethod(), access, this::byKeySoon)
+                .unary(
+                        PDGrpc.getGetRegionMethod(),
+                        access,
+                        counted("GetRegion", GetRegionRequest::getHeader, this::byKey))
                 .unary(
                         PDGrpc.getGetPrevRegionMethod(),
                         access,
@@ -105,24 +96,6 @@ public final class RegionCalls implements PdCalls {
             requireLeader();
         }
         return cluster.regions();
-    }
-
-    /**
-     * A key without a region is as a rule in the part of a split whose report is on its way, or has
-     * been overtaken by this call. To wait a moment is quicker than the client's back-off.
-     */
-    private CompletionStage<GetRegionResponse> byKeySoon(GetRegionRequest request) {
-        GetRegionResponse now =
-                counters.counted("GetRegion", request.getHeader(), () -> byKey(request));
-        if (now.hasRegion()) {
-            return CompletableFuture.completedFuture(now);
-        }
-        return holes.ask(
-                        () ->
-                                CompletableFuture.completedFuture(
-                                        Optional.of(byKey(request))
-                                                .filter(GetRegionResponse::hasRegion)))
-                .thenApply(found -> found.orElse(now));
     }
 
     private GetRegionResponse byKey(GetRegionRequest request) {

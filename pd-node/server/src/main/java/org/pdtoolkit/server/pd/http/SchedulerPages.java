@@ -5,16 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
@@ -33,13 +30,10 @@ import org.pdtoolkit.server.rest.Query;
 import org.pdtoolkit.server.rest.RawQuery;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
-import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Which schedulers run and rest. For their own settings see {@link SchedulerConfigPages}. */
 public final class SchedulerPages implements Pages {
-    private static final long REPORTS_MILLIS = 300;
-    private static final long PAUSE_MILLIS = 50;
 
     private static final List<SchedulerType> DIAGNOSABLE =
             List.of(SchedulerType.BALANCE_LEADER, SchedulerType.BALANCE_REGION);
@@ -55,17 +49,11 @@ public final class SchedulerPages implements Pages {
     private final PdCluster founded;
     private final PdScheduling cluster;
     private final GoTimes times;
-    private final Retry reports;
 
-    SchedulerPages(
-            PdCluster founded,
-            PdScheduling cluster,
-            GoTimes times,
-            ScheduledExecutorService timer) {
+    SchedulerPages(PdCluster founded, PdScheduling cluster, GoTimes times) {
         this.founded = founded;
         this.cluster = cluster;
         this.times = times;
-        this.reports = new Retry(timer, PAUSE_MILLIS, REPORTS_MILLIS);
     }
 
     @Override
@@ -78,21 +66,7 @@ public final class SchedulerPages implements Pages {
                 .always("POST", "/schedulers/{name}", this::pause);
     }
 
-    /**
-     * PD lists no scheduler until the stores have reported, and tools wait for the list to know
-     * that. Here it is never empty; but until then it comes behind the reports on their way.
-     */
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
-        return reports.ask(
-                        () ->
-                                cluster.ask(
-                                        state ->
-                                                Optional.of(state.patrol())
-                                                        .filter(Patrol::prepared)))
-                .thenCompose(waited -> listNow(call));
-    }
-
-    private CompletionStage<HttpReply> listNow(HttpCall call) {
         boolean times = Query.has(call, "timestamp");
         return cluster.ask(
                         state ->

@@ -1,7 +1,6 @@
 package org.pdtoolkit.server.pd.http;
 
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
@@ -20,13 +19,12 @@ public final class TimedPages implements Pages {
             PdCluster founded,
             PdScheduling cluster,
             LongSupplier unixMillis,
-            LongSupplier monotonicMillis,
-            ScheduledExecutorService timer) {
+            LongSupplier monotonicMillis) {
         GoTimes times = new GoTimes(unixMillis, monotonicMillis);
         all =
                 List.of(
                         new OperatorPages(founded, cluster, times),
-                        new SchedulerPages(founded, cluster, times, timer),
+                        new SchedulerPages(founded, cluster, times),
                         new HotPages(founded, cluster, times));
     }
 

@@ -21,7 +21,6 @@ import org.pdtoolkit.server.observe.MetricRegistry;
 import org.pdtoolkit.server.pd.cluster.BucketReports;
 import org.pdtoolkit.server.support.ScriptedPlacement;
 import org.pdtoolkit.server.support.ScriptedScheduling;
-import org.pdtoolkit.server.work.AdapterTimer;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
@@ -32,7 +31,7 @@ class BucketCallsTest {
 
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final ScriptedScheduling cluster = new ScriptedScheduling();
-    private final AdapterTimer timer = new AdapterTimer();
+
     private final BucketReports reports = new BucketReports(cluster, (store, taken, millis) -> {});
     private final CallsPort port;
 
@@ -42,8 +41,7 @@ class BucketCallsTest {
         PdChecks checks = new PdChecks(placement, placement);
         port =
                 new CallsPort(
-                        placement,
-                        List.of(new RegionCalls(checks, cluster, () -> true, counters, timer)));
+                        placement, List.of(new RegionCalls(checks, cluster, () -> true, counters)));
         enable(true);
         cluster.report(region(2, "a", "m", 5));
         cluster.report(region(3, "m", "", 5));
@@ -53,7 +51,6 @@ class BucketCallsTest {
     @AfterEach
     void close() {
         port.close();
-        timer.close();
     }
 
     private void enable(boolean buckets) {

@@ -128,7 +128,7 @@ class ClusterCallsTest {
                                         streams,
                                         new BucketReports(cluster, heartbeats::bucketsReported),
                                         replication),
-                                new RegionCalls(checks, cluster, () -> false, queries, timer),
+                                new RegionCalls(checks, cluster, () -> false, queries),
                                 new SplitCalls(cluster, placement, () -> false)),
                         Optional.empty());
         port =

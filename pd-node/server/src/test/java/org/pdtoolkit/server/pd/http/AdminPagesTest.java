@@ -76,7 +76,7 @@ class AdminPagesTest {
         new LabelPages(placement, cluster, () -> NOW).addTo(router);
         RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
         new RegionWorkPages(placement, cluster, requests).addTo(router);
-        new TimedPages(placement, cluster, () -> NOW, () -> 0, timer).addTo(router);
+        new TimedPages(placement, cluster, () -> NOW, () -> 0).addTo(router);
         new SchedulerConfigPages(cluster).addTo(router);
     }
 

@@ -110,7 +110,7 @@ class RecordedAnswersTest {
                             new LabelPages(placement, cluster, () -> NOW),
                             new RegionWorkPages(placement, cluster, requests),
                             new SchedulerConfigPages(cluster),
-                            new TimedPages(placement, cluster, () -> NOW, () -> 0, timer))) {
+                            new TimedPages(placement, cluster, () -> NOW, () -> 0))) {
                 pages.addTo(router);
             }
         }

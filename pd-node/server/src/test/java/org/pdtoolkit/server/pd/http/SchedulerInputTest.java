@@ -121,7 +121,7 @@ class SchedulerInputTest {
         new RegionWorkPages(
                         placement, cluster, new RegionRequests(new LongRequests(cluster, timer)))
                 .addTo(router);
-        new TimedPages(placement, cluster, () -> 0, () -> 0, timer).addTo(router);
+        new TimedPages(placement, cluster, () -> 0, () -> 0).addTo(router);
         new SchedulerConfigPages(cluster).addTo(router);
     }
 
