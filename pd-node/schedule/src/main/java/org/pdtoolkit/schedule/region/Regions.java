@@ -80,8 +80,8 @@ class Regions implements RegionReads {
     public List<Region> scan(KeySpan span, int limit) {
         int from = first(byStart, span);
         int until = end(byStart, span);
-        if (limit > 0) {
-            until = Math.min(until, from + limit);
+        if (limit > 0 && limit < until - from) {
+            until = from + limit;
         }
         List<Region> found = new ArrayList<>(Math.max(0, until - from));
         byStart.each(from, until, place -> found.add(byId.get(place.id())));

@@ -79,6 +79,7 @@ class RegionIndexPropertyTest {
             if (span.end().isEmpty() || span.start().compareTo(span.end()) < 0) {
                 List<Region> found = expected.scan(span);
                 assertEquals(found, reads.scan(span, 0));
+                assertEquals(found, reads.scan(span, Integer.MAX_VALUE));
                 assertEquals(found.size(), reads.count(span));
                 assertEquals(found.stream().limit(3).toList(), reads.scan(span, 3));
             }

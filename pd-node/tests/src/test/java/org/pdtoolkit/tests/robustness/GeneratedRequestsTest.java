@@ -39,6 +39,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
  *
  * <p>The seed determines each request. Concurrent clients may interleave differently in each run.
  * {@code -Dbatches}, {@code -Dbatch} (requests in each) and {@code -Dclients} size the long run.
+ * {@code -Dfirst} starts at the request with that number, to repeat a failure quickly.
  */
 class GeneratedRequestsTest {
     private static final int CLIENTS = Integer.getInteger("clients", 12);
@@ -76,7 +77,7 @@ class GeneratedRequestsTest {
 
     private final Results results = new Results();
     private final List<Target> weighted = new ArrayList<>();
-    private final AtomicLong next = new AtomicLong();
+    private final AtomicLong next = new AtomicLong(Long.getLong("first", 0));
     private final List<TimestampWatch.Gap> gaps = new ArrayList<>();
     private final List<TimestampWatch.Gap> leaderChangeGaps = new ArrayList<>();
     private SmallCluster cluster;
