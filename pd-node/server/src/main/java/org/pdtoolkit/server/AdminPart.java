@@ -93,7 +93,7 @@ final class AdminPart implements Part {
                         this.cluster,
                         node.config().dataDir().resolve("hot-regions"),
                         AdminPart::unixMillis,
-                        readers);
+                        readers.executor());
         config =
                 new ReplicatedConfig(
                         this.cluster, placement.kv(), temporary, AdminPart::unixMillis);

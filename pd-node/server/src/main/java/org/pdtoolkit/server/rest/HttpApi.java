@@ -80,14 +80,14 @@ public final class HttpApi implements HttpHandler {
         }
         if (path.equals("/v3")
                 || path.equals("/pd")
-                || path.equals(SecondApi.ROOT)
+                || path.equals(Router.V2_ROOT)
                 || (pd.isPresent() && path.equals(DASHBOARD))) {
             return CompletableFuture.completedFuture(CleanPath.to(call, path + "/"));
         }
         if (path.startsWith("/v3/")) {
             return gateway.handle(call);
         }
-        if (!path.startsWith("/pd/") && !path.startsWith(SecondApi.RESOURCE_ROOT)) {
+        if (!path.startsWith("/pd/") && !path.startsWith(Router.RESOURCE_ROOT)) {
             return pages.answer(call, path);
         }
         return pd.map(part -> part.answer(pages, call, path))

@@ -16,6 +16,8 @@ public final class JsonBody {
         byte[] body = call.body();
         try {
             return JsonTree.parseRequest(body);
+        } catch (JsonTree.LimitException e) {
+            throw new BadBody(e.getMessage(), 0);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof JsonParseException problem
                     && !(problem instanceof JsonEOFException)) {

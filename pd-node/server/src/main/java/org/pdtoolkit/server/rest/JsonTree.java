@@ -30,6 +30,15 @@ public final class JsonTree {
             factory(StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
     private static final JsonFactory REQUEST_FACTORY = factory(REQUEST_STRING_CHARS_MAX);
 
+    /** A request body exceeds a limit. The message is meant for the client. */
+    public static final class LimitException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private LimitException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
     private final JsonParser parser;
     private final boolean request;
 
@@ -60,7 +69,7 @@ public final class JsonTree {
      * Parses the body of a request. Unlike stored data, a request has limits on its strings and
      * numbers, and unpaired surrogates become U+FFFD, as in Go.
      *
-     * @throws BadBody if the body exceeds a limit
+     * @throws LimitException if the body exceeds a limit
      * @throws IllegalArgumentException if the body is not one JSON value
      */
     public static Object parseRequest(byte[] body) {
@@ -69,8 +78,8 @@ public final class JsonTree {
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof StreamConstraintsException limit) {
                 // Jackson's message ends with the name of its own setting.
-                throw new BadBody(
-                        "json: " + limit.getOriginalMessage().replaceAll(", from `.*`", ""), 0);
+                throw new LimitException(
+                        "json: " + limit.getOriginalMessage().replaceAll(", from `.*`", ""));
             }
             throw e;
         }
@@ -148,11 +157,10 @@ public final class JsonTree {
     /** Refuses a request with a number that Go cannot read into a {@code float64}. */
     private Number finite(Number number) throws IOException {
         if (request && Double.isInfinite(number.doubleValue())) {
-            throw new BadBody(
+            throw new LimitException(
                     "json: cannot unmarshal number "
                             + parser.getText()
-                            + " into Go value of type float64",
-                    0);
+                            + " into Go value of type float64");
         }
         return number;
     }

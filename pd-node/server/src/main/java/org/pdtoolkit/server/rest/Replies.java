@@ -1,11 +1,6 @@
 package org.pdtoolkit.server.rest;
 
-import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.server.errors.ErrorRows;
-import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.port.HttpReply;
-import org.pdtoolkit.server.work.FailureLog;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 
@@ -87,31 +82,8 @@ public final class Replies {
 
     /** The second API has a form of its own, as has that of resource groups. */
     static HttpReply notFound(String path) {
-        return path.startsWith(SecondApi.ROOT) || path.startsWith(SecondApi.RESOURCE_ROOT)
+        return path.startsWith(Router.V2_ROOT) || path.startsWith(Router.RESOURCE_ROOT)
                 ? HttpReply.of(404, "text/plain", "404 page not found")
                 : notFound();
-    }
-
-    /** A failed future of the layers below; PD answers 500 with the text. */
-    public static HttpReply failed(Throwable failure) {
-        Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof Refusal refused) {
-            return message(refused.row().httpStatus(), refused.getMessage());
-        }
-        return message(500, failureText(cause));
-    }
-
-    /** Returns the message of a failure. An exception that only a bug throws is also recorded. */
-    public static String failureText(Throwable cause) {
-        if (cause instanceof PlacementException refused) {
-            return ErrorRows.text(refused);
-        }
-        boolean fromJdk = cause.getClass().getName().startsWith("java.");
-        // Some handlers wrap a refusal in order to respond with 500, as PD does.
-        boolean deliberate = cause.getCause() instanceof Refusal;
-        if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
-            FailureLog.record("http", cause);
-        }
-        return String.valueOf(cause.getMessage());
     }
 }

@@ -21,6 +21,12 @@ public final class Router {
     /** Method of a route that takes every method. */
     public static final String ANY = "*";
 
+    /** Prefix of PD's v2 API, which has its own rules for 404 and trailing slashes. */
+    public static final String V2_ROOT = "/pd/api/v2";
+
+    /** Prefix of the resource manager's API, which is routed like the v2 API. */
+    public static final String RESOURCE_ROOT = "/resource-manager/";
+
     /** Begins a placeholder that keeps the segment as it was sent: slashes may be encoded in it. */
     private static final String AS_SENT = "{%";
 
@@ -106,7 +112,7 @@ public final class Router {
             known = true;
         }
         return CompletableFuture.completedFuture(
-                known && !path.startsWith(SecondApi.ROOT)
+                known && !path.startsWith(Router.V2_ROOT)
                         ? HttpReply.empty(405)
                         : elsewhere(call, path, decoded).orElseGet(() -> Replies.notFound(path)));
     }
@@ -117,7 +123,7 @@ public final class Router {
 
     /** The second API knows its paths with another end, too: it sends clients to the right one. */
     private Optional<HttpReply> elsewhere(HttpCall call, String path, List<String> segments) {
-        if (!path.startsWith(SecondApi.ROOT) && !path.startsWith(SecondApi.RESOURCE_ROOT)) {
+        if (!path.startsWith(Router.V2_ROOT) && !path.startsWith(Router.RESOURCE_ROOT)) {
             return Optional.empty();
         }
         boolean slash = path.endsWith("/");

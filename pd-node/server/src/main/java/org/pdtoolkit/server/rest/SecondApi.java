@@ -20,10 +20,6 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 
 /** The forms of PD's second API, {@code /pd/api/v2}: bodies, answers, and refusals. */
 public final class SecondApi {
-    public static final String ROOT = "/pd/api/v2";
-
-    /** The pages below this path are routed by the same rules. */
-    public static final String RESOURCE_ROOT = "/resource-manager/";
 
     private SecondApi() {}
 
@@ -71,7 +67,7 @@ public final class SecondApi {
                     refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
                     GoJson.compact(refused.getMessage()));
         }
-        return message(500, Replies.failureText(cause));
+        return message(500, FailureReplies.failureText(cause));
     }
 
     /**
@@ -88,7 +84,7 @@ public final class SecondApi {
         Object value;
         try {
             value = JsonTree.parseRequest(call.body());
-        } catch (BadBody e) {
+        } catch (JsonTree.LimitException e) {
             throw unread(e.getMessage());
         } catch (IllegalArgumentException e) {
             throw unread(

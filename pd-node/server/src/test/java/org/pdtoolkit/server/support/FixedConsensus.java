@@ -8,7 +8,14 @@ import org.pdtoolkit.kv.group.Member;
 /** A consensus group whose state a test sets. */
 public final class FixedConsensus implements Consensus {
     public volatile long leaderId = -1;
-    public volatile List<Member> members = List.of(ScriptedPlacement.member(1));
+    public volatile List<Member> members =
+            List.of(
+                    new Member(
+                            -1,
+                            "pd1",
+                            List.of("http://127.0.0.1:2390"),
+                            List.of("http://127.0.0.1:2389"),
+                            false));
 
     @Override
     public long memberId() {

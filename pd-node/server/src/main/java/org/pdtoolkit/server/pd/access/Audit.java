@@ -18,9 +18,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
-import org.pdtoolkit.server.rest.BadBody;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.JsonTree;
-import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
 import org.pdtoolkit.server.work.BackgroundPool;
 
@@ -114,7 +113,7 @@ public final class Audit {
                     begun.thenCompose(stored -> readSubject())
                             .thenAccept(state -> before = state)
                             .thenComposeAsync(read -> page.get(), pageExecutor());
-            return answer.exceptionally(Replies::failed)
+            return answer.exceptionally(FailureReplies::failed)
                     .thenCompose(this::finish)
                     .handle((stored, failure) -> answer)
                     .thenCompose(same -> same);
@@ -210,7 +209,7 @@ public final class Audit {
                                 ? body.get(name)
                                 : null;
                 return value instanceof String || value instanceof Number ? value : null;
-            } catch (IllegalArgumentException | BadBody malformed) {
+            } catch (IllegalArgumentException | JsonTree.LimitException malformed) {
                 return null;
             }
         }

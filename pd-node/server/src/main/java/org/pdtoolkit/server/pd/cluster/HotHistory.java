@@ -15,12 +15,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.hot.HotPeer;
@@ -30,7 +35,6 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.rest.JsonTree;
-import org.pdtoolkit.server.work.BackgroundPool;
 
 /**
  * Which regions were hot, for TiDB's table of them: the PD leader writes them down every ten
@@ -47,7 +51,7 @@ public final class HotHistory {
     private final PdScheduling cluster;
     private final Path folder;
     private final LongSupplier unixMillis;
-    private final BackgroundPool disk;
+    private final Executor disk;
 
     /** Thread: that of {@link #tick}. */
     private long writtenMillis;
@@ -59,8 +63,7 @@ public final class HotHistory {
      * @param folder may not be there yet
      * @param disk reads and writes
      */
-    public HotHistory(
-            PdScheduling cluster, Path folder, LongSupplier unixMillis, BackgroundPool disk) {
+    public HotHistory(PdScheduling cluster, Path folder, LongSupplier unixMillis, Executor disk) {
         this.cluster = cluster;
         this.folder = folder;
         this.unixMillis = unixMillis;
@@ -81,7 +84,7 @@ public final class HotHistory {
         writtenMillis = now;
         var unused =
                 cluster.ask(state -> look(state, now))
-                        .thenCompose(moment -> disk.submit(() -> write(moment, now)))
+                        .thenCompose(moment -> onDisk(() -> write(moment, now)))
                         .exceptionally(
                                 failure -> {
                                     LOG.debug("hot regions are not kept: {}", failure.toString());
@@ -182,7 +185,7 @@ public final class HotHistory {
             long from, long until, Predicate<Map<?, ?>> wanted) {
         long last = Math.min(until, unixMillis.getAsLong());
         long first = Math.min(from, last);
-        return disk.submit(
+        return onDisk(
                 () -> {
                     List<Map<?, ?>> found = new ArrayList<>();
                     try {
@@ -196,6 +199,14 @@ public final class HotHistory {
                     }
                     return found;
                 });
+    }
+
+    private <T> CompletableFuture<T> onDisk(Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, disk);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(new KvException(KvError.TOO_MANY_REQUESTS));
+        }
     }
 
     private void read(

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.server.errors.ErrorRows;
+import org.pdtoolkit.server.errors.PlacementErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.ErrorType;
@@ -52,8 +52,8 @@ final class RefusalForm {
             return error.apply(refused.getMessage());
         }
         return cause instanceof PlacementException refused
-                        && ErrorRows.of(refused.error()) != ErrorCatalogue.NOT_LEADER
-                ? error.apply(ErrorRows.text(refused))
+                        && PlacementErrorRows.of(refused.error()) != ErrorCatalogue.NOT_LEADER
+                ? error.apply(PlacementErrorRows.text(refused))
                 : cause;
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.server.errors.ErrorRows;
+import org.pdtoolkit.server.errors.PlacementErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.grpc.UnaryEnd;
 import org.pdtoolkit.server.pd.resource.GroupId;
@@ -180,10 +180,10 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
             return Status.UNKNOWN.withDescription(refused.getMessage()).asRuntimeException();
         }
         if (failure instanceof PlacementException refused) {
-            return ErrorRows.of(refused.error())
+            return PlacementErrorRows.of(refused.error())
                     .grpcCode()
                     .toStatus()
-                    .withDescription(ErrorRows.text(refused))
+                    .withDescription(PlacementErrorRows.text(refused))
                     .asRuntimeException();
         }
         return UnaryCall.internal(failure).asRuntimeException();

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.server.errors.ErrorRows;
+import org.pdtoolkit.server.errors.PlacementErrorRows;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.grpc.UnaryEnd;
 import org.pdtoolkit.server.work.FailureLog;
@@ -120,11 +120,11 @@ final class UnaryCall<Q extends Message, A extends Message>
     private static RuntimeException translated(PlacementException refused) {
         if (refused.error() == PlacementError.NOT_LEADER
                 || refused.error() == PlacementError.NOT_LEADER_ANYMORE) {
-            return ErrorRows.of(refused.error()).status().asRuntimeException();
+            return PlacementErrorRows.of(refused.error()).status().asRuntimeException();
         }
-        ErrorType type = ErrorRows.of(refused.error()).header();
+        ErrorType type = PlacementErrorRows.of(refused.error()).header();
         return new HeaderError(
-                type == ErrorType.OK ? ErrorType.UNKNOWN : type, ErrorRows.text(refused));
+                type == ErrorType.OK ? ErrorType.UNKNOWN : type, PlacementErrorRows.text(refused));
     }
 
     /** An unexpected failure, in the form in which PD lets them through. */

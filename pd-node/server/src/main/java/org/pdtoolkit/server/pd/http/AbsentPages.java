@@ -30,7 +30,7 @@ public final class AbsentPages implements Pages {
                         "/debug/vars")) {
             router.add(Router.ANY, path, noProfiles);
         }
-        String resources = SecondApi.RESOURCE_ROOT + "api/v1";
+        String resources = Router.RESOURCE_ROOT + "api/v1";
         router.add(
                         "POST",
                         resources + "/primary/transfer",

@@ -37,7 +37,7 @@ import org.pdtoolkit.wire.GroupErrors;
 public final class AffinityPages implements Pages {
     private static final Map<String, String> RANGES =
             Map.of("ranges", "[]handlers.AffinityKeyRange");
-    private static final String GROUPS = SecondApi.ROOT + "/affinity-groups";
+    private static final String GROUPS = Router.V2_ROOT + "/affinity-groups";
     private static final String LIST = "affinity_groups";
 
     private final PdCluster founded;

@@ -8,6 +8,7 @@ import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Query;
 import org.pdtoolkit.server.rest.Replies;
@@ -61,7 +62,7 @@ public final class AllocatorPages implements Pages {
                 }
             }
         }
-        return Replies.failed(failure);
+        return FailureReplies.failed(failure);
     }
 
     private static CompletionStage<HttpReply> done(HttpReply reply) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.server.pd.access.AuditLog;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Query;
 import org.pdtoolkit.server.rest.Replies;
@@ -36,7 +37,7 @@ public final class AuditPages implements Pages {
         }
         return log.read(before, (int) Math.min(limit, AuditLog.KEPT_MAX))
                 .thenApply(records -> Replies.tree(200, records))
-                .exceptionally(Replies::failed);
+                .exceptionally(FailureReplies::failed);
     }
 
     private static long number(HttpCall call, String name, long absent) {

@@ -11,6 +11,7 @@ import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.BadBody;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.Page;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
@@ -81,7 +82,7 @@ final class ClusterRoutes {
         }
         return isMissing(cause)
                 ? Replies.refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED)
-                : Replies.failed(cause);
+                : FailureReplies.failed(cause);
     }
 
     /** What is said of a failure, whatever the form. */
@@ -89,7 +90,7 @@ final class ClusterRoutes {
         if (isMissing(cause)) {
             return ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED.namedText();
         }
-        return Replies.failureText(cause);
+        return FailureReplies.failureText(cause);
     }
 
     /** PD has the same words for a follower that was asked to answer by itself. */

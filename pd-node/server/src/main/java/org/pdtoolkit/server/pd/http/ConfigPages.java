@@ -19,8 +19,8 @@ import org.pdtoolkit.server.pd.settings.BadValue;
 import org.pdtoolkit.server.pd.settings.ConfigEdit;
 import org.pdtoolkit.server.pd.settings.ConfigItems;
 import org.pdtoolkit.server.pd.settings.ConfigView;
-import org.pdtoolkit.server.pd.settings.NodeView;
 import org.pdtoolkit.server.pd.settings.ReplicatedConfig;
+import org.pdtoolkit.server.pd.settings.WholeConfig;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.BadBody;
@@ -39,8 +39,8 @@ public final class ConfigPages implements Pages {
 
     private final PdCluster cluster;
     private final ReplicatedConfig config;
-    private final NodeView node;
-    private final NodeView standard;
+    private final WholeConfig node;
+    private final WholeConfig standard;
     private final ConfigItems items;
 
     /**
@@ -49,8 +49,8 @@ public final class ConfigPages implements Pages {
     public ConfigPages(
             PdCluster cluster,
             ReplicatedConfig config,
-            NodeView node,
-            NodeView standard,
+            WholeConfig node,
+            WholeConfig standard,
             ConfigItems items) {
         this.cluster = cluster;
         this.config = config;

@@ -9,6 +9,7 @@ import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
@@ -34,7 +35,7 @@ public final class ElectionPages implements Pages {
                 .handle(
                         (elections, failure) ->
                                 failure != null
-                                        ? Replies.failed(failure)
+                                        ? FailureReplies.failed(failure)
                                         : Replies.json(json -> write(json, elections)));
     }
 

@@ -17,6 +17,7 @@ import org.pdtoolkit.server.pd.gc.GcScope;
 import org.pdtoolkit.server.pd.gc.SafePoints;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.GoJson;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Replies;
@@ -41,7 +42,7 @@ public final class GcPages implements Pages {
                 .add("DELETE", SERVICES + "/{%id}", this::delete)
                 .add(
                         "GET",
-                        SecondApi.ROOT + "/gc/safepoint/{keyspace}",
+                        Router.V2_ROOT + "/gc/safepoint/{keyspace}",
                         SecondApi.page(cluster, this::keyspace));
     }
 
@@ -49,7 +50,7 @@ public final class GcPages implements Pages {
         return safePoints
                 .state(GcScope.NO_KEYSPACE, true)
                 .thenApply(scoped -> Replies.json(json -> write(json, scoped.state())))
-                .exceptionally(Replies::failed);
+                .exceptionally(FailureReplies::failed);
     }
 
     private void write(JsonGenerator json, GcState state) throws IOException {
@@ -83,7 +84,7 @@ public final class GcPages implements Pages {
                 .removeService(percentDecoded(variables.get(0)))
                 .thenApply(
                         done -> Replies.message(200, "Delete service GC safepoint successfully."))
-                .exceptionally(Replies::failed);
+                .exceptionally(FailureReplies::failed);
     }
 
     /** Decodes to bytes. ISO 8859-1 maps each byte to the character of the same number. */

@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * <p>Thread: any; never blocks.
  */
 public final class KeyspacePages implements Pages {
-    private static final String KEYSPACES = SecondApi.ROOT + "/keyspaces";
+    private static final String KEYSPACES = Router.V2_ROOT + "/keyspaces";
     private static final String BOUND_TYPE = "region_bound_type";
     private static final String CREATE = "CreateKeyspaceParams";
     private static final String CREATE_BY_ID = "CreateKeyspaceByIDParams";

@@ -21,7 +21,7 @@ import org.pdtoolkit.server.rest.SecondApi;
  * any; never blocks.
  */
 public final class MaintenancePages implements Pages {
-    private static final String ROOT = SecondApi.ROOT + "/maintenance";
+    private static final String ROOT = Router.V2_ROOT + "/maintenance";
     private static final String NONE_OF_TYPE = "No maintenance task is running for this type";
 
     private final MaintenanceTasks tasks;

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.server.pd.cluster.Markers;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
@@ -38,10 +39,11 @@ public final class MarkerPages implements Pages {
                                             json.writeBooleanField("marked", marked);
                                             json.writeEndObject();
                                         }))
-                .exceptionally(Replies::failed);
+                .exceptionally(FailureReplies::failed);
     }
 
     private static CompletionStage<HttpReply> done(CompletableFuture<Void> change) {
-        return change.thenApply(done -> HttpReply.of(200, TEXT, "")).exceptionally(Replies::failed);
+        return change.thenApply(done -> HttpReply.of(200, TEXT, ""))
+                .exceptionally(FailureReplies::failed);
     }
 }

@@ -21,6 +21,7 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.server.errors.ErrorRows;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.GoJson;
 import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Replies;
@@ -80,7 +81,7 @@ public final class MemberPages implements Pages {
                 .handle(
                         (all, failure) ->
                                 failure != null
-                                        ? Replies.failed(failure)
+                                        ? FailureReplies.failed(failure)
                                         : Replies.json(
                                                 json -> {
                                                     json.writeStartObject();
@@ -119,7 +120,7 @@ public final class MemberPages implements Pages {
                         (done, failure) ->
                                 failure == null
                                         ? Replies.message(200, "The resign command is submitted.")
-                                        : Replies.failed(failure));
+                                        : FailureReplies.failed(failure));
     }
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
@@ -132,7 +133,7 @@ public final class MemberPages implements Pages {
                             }
                             return isMemberNotFound(failure)
                                     ? Replies.refusal(ErrorCatalogue.NO_TRANSFEREE)
-                                    : Replies.failed(failure);
+                                    : FailureReplies.failed(failure);
                         });
     }
 
@@ -158,7 +159,7 @@ public final class MemberPages implements Pages {
                             }
                             return isMemberNotFound(failure)
                                     ? Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, name)
-                                    : Replies.failed(failure);
+                                    : FailureReplies.failed(failure);
                         });
     }
 
@@ -208,7 +209,7 @@ public final class MemberPages implements Pages {
         return cause instanceof KvException refused
                 ? Replies.refusal(
                         ErrorCatalogue.MEMBER_NOT_REMOVED, ErrorRows.of(refused.error()).text())
-                : Replies.failed(cause);
+                : FailureReplies.failed(cause);
     }
 
     private static boolean isMemberNotFound(Throwable failure) {

@@ -24,7 +24,7 @@ import org.pdtoolkit.wire.GroupErrors;
  * <p>Thread: any; never blocks.
  */
 public final class MetaGroupPages implements Pages {
-    private static final String GROUPS = SecondApi.ROOT + "/meta-service-groups";
+    private static final String GROUPS = Router.V2_ROOT + "/meta-service-groups";
     private static final String STATUS = "MetaServiceGroupStatusPatch";
 
     private final PdCluster founded;

@@ -14,7 +14,6 @@ import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.server.rest.Query;
 import org.pdtoolkit.server.rest.Replies;
 import org.pdtoolkit.server.rest.Router;
-import org.pdtoolkit.server.rest.SecondApi;
 
 /**
  * Whether this member lives and whether it could lead, for those who start and stop members one
@@ -72,17 +71,17 @@ public final class ReadyPages implements Pages {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", SecondApi.ROOT + "/ready", this::ready);
+        router.add("GET", Router.V2_ROOT + "/ready", this::ready);
         add(router, "/livez", List.of(CHECKS.get(3)));
         add(router, "/readyz", CHECKS);
     }
 
     private void add(Router router, String path, List<Probe> probes) {
-        router.add("GET", SecondApi.ROOT + path, (call, variables) -> check(call, probes));
+        router.add("GET", Router.V2_ROOT + path, (call, variables) -> check(call, probes));
         for (Probe probe : probes) {
             router.add(
                     "GET",
-                    SecondApi.ROOT + path + "/" + probe.name(),
+                    Router.V2_ROOT + path + "/" + probe.name(),
                     (call, variables) -> check(call, List.of(probe)));
         }
     }

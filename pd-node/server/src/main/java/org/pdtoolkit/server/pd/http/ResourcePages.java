@@ -40,7 +40,7 @@ import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
  */
 public final class ResourcePages implements Pages {
     /** The leader answers what is below it. */
-    private static final String CONFIG = SecondApi.RESOURCE_ROOT + "api/v1/config";
+    private static final String CONFIG = Router.RESOURCE_ROOT + "api/v1/config";
 
     private static final String SERVICE_LIMIT = CONFIG + "/keyspace/service-limit";
     private static final String RATE = "service_limit";

@@ -19,6 +19,7 @@ import org.pdtoolkit.server.pd.cluster.SchedulerRecords;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.BadBody;
+import org.pdtoolkit.server.rest.FailureReplies;
 import org.pdtoolkit.server.rest.GoNumbers;
 import org.pdtoolkit.server.rest.JsonBody;
 import org.pdtoolkit.server.rest.Pages;
@@ -149,7 +150,7 @@ public final class SchedulerConfigPages implements Pages {
         try {
             id = GoNumbers.id(variables.get(1));
         } catch (Refusal e) {
-            return CompletableFuture.completedFuture(Replies.failed(e));
+            return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
         return changed((state, schedulers) -> schedulers.forget(variables.get(0), id))
                 .thenApply(answer -> Replies.tree(200, answer))
@@ -165,7 +166,7 @@ public final class SchedulerConfigPages implements Pages {
         } catch (BadBody e) {
             return CompletableFuture.completedFuture(e.reply());
         } catch (Refusal e) {
-            return CompletableFuture.completedFuture(Replies.failed(e));
+            return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
         return changed((state, schedulers) -> schedulers.addJob(input, keys))
                 .thenApply(answer -> Replies.tree(200, answer))

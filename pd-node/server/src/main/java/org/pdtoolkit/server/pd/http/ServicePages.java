@@ -20,8 +20,8 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * a PD does that runs in one process, which is what clients ask them to find out.
  */
 public final class ServicePages implements Pages {
-    private static final String SERVICES = SecondApi.ROOT + "/ms";
-    private static final String GROUPS = SecondApi.ROOT + "/tso/keyspace-groups";
+    private static final String SERVICES = Router.V2_ROOT + "/ms";
+    private static final String GROUPS = Router.V2_ROOT + "/tso/keyspace-groups";
     private static final String SPLIT = "SplitKeyspaceGroupByIDParams";
     private static final String MERGE = "MergeKeyspaceGroupsParams";
     private static final long GROUP_MAX = 4_096;

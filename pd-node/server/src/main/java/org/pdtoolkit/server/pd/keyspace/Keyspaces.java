@@ -4,17 +4,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.server.errors.Refusal;
-import org.pdtoolkit.server.work.Retry;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
@@ -113,10 +116,8 @@ public final class Keyspaces {
         KeyspaceSettings rules = KeyspaceSettings.of(cluster.records());
 
         long id = keyspace.getId();
-        CompletableFuture<Boolean> split =
-                new Retry(timer, rules.intervalMillis(), rules.timeoutMillis())
-                        .ask(() -> ifSplit(id, rules))
-                        .thenApply(Optional::isPresent);
+        CompletableFuture<Boolean> split = new CompletableFuture<>();
+        pollSplit(id, rules, System.nanoTime(), split);
         return split.thenCompose(
                 done ->
                         done
@@ -130,11 +131,29 @@ public final class Keyspaces {
                                 : removed(keyspace));
     }
 
-    /** The id, once regions begin at the ends of its keyspace. */
-    private CompletionStage<Optional<Long>> ifSplit(long id, KeyspaceSettings rules) {
-        return KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()))
-                ? CompletableFuture.completedFuture(Optional.of(id))
-                : Retry.again();
+    /**
+     * Completes {@code split} with true once the keyspace has its own regions, or false on timeout.
+     */
+    private void pollSplit(
+            long id, KeyspaceSettings rules, long startNanos, CompletableFuture<Boolean> split) {
+        try {
+            boolean done =
+                    KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            if (done || waitedMillis >= rules.timeoutMillis()) {
+                split.complete(done);
+            } else {
+                Future<?> unused =
+                        timer.schedule(
+                                () -> pollSplit(id, rules, startNanos, split),
+                                rules.intervalMillis(),
+                                TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException stopping) {
+            split.completeExceptionally(new KvException(KvError.STOPPED));
+        } catch (RuntimeException e) {
+            split.completeExceptionally(e);
+        }
     }
 
     private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {

@@ -33,7 +33,7 @@ public final class ConfigItems {
 
     private final ReplicatedConfig config;
     private final ControllerSettings controller;
-    private final NodeView names;
+    private final WholeConfig names;
     private final Supplier<List<String>> clientUrls;
     private final Consumer<String> logLevel;
 
@@ -45,7 +45,7 @@ public final class ConfigItems {
     public ConfigItems(
             ReplicatedConfig config,
             ControllerSettings controller,
-            NodeView names,
+            WholeConfig names,
             Supplier<List<String>> clientUrls,
             Consumer<String> logLevel) {
         this.config = config;

@@ -16,14 +16,13 @@ import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.config.TlsSettings;
 import org.pdtoolkit.server.pd.cluster.ConfigDocument;
 import org.pdtoolkit.server.pd.cluster.SizeText;
-import org.pdtoolkit.server.rest.JsonTree;
 
 /**
  * The whole configuration as PD shows it: what one node was started with, and the replicated
  * settings in between. What this server does not have is shown as PD has it by default, for there
  * are clients that read the whole object into one of their own.
  */
-public final class NodeView {
+public final class NodeView implements WholeConfig {
     private static final long MIB = 1L << 20;
 
     private final NodeConfig node;
@@ -37,7 +36,7 @@ public final class NodeView {
         this.logLevel = logLevel;
     }
 
-    /** In the form of {@link JsonTree}. */
+    @Override
     public Map<String, Object> whole(ConfigDocument config) {
         Map<String, Object> whole = start();
         whole.put("schedule", ConfigView.schedule(config));

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +24,6 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.server.support.ScriptedScheduling;
-import org.pdtoolkit.server.work.BackgroundPool;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -35,7 +36,7 @@ class HotHistoryTest {
     private final AtomicLong now = new AtomicLong(START);
 
     /** One thread: what is asked for later is done later. */
-    private final BackgroundPool disk = new BackgroundPool("disk", 1, 10);
+    private final ExecutorService disk = Executors.newSingleThreadExecutor();
 
     @TempDir Path folder;
     private HotHistory history;
@@ -69,7 +70,7 @@ class HotHistoryTest {
 
     @AfterEach
     void close() {
-        disk.close();
+        disk.shutdownNow();
     }
 
     private List<Map<?, ?>> found(long from, long until) {

@@ -15,7 +15,6 @@ import org.pdtoolkit.server.pd.settings.ControllerSettings;
 import org.pdtoolkit.server.port.HttpCall;
 import org.pdtoolkit.server.port.HttpReply;
 import org.pdtoolkit.server.rest.Router;
-import org.pdtoolkit.server.rest.SecondApi;
 import org.pdtoolkit.server.support.MemoryKv;
 import org.pdtoolkit.server.support.ScriptedScheduling;
 
@@ -53,7 +52,7 @@ class ResourcePagesTest {
 
     @Test
     void groupsAreReadAndShownAsGoDoesIt() {
-        String group = SecondApi.RESOURCE_ROOT + "api/v1/config/group";
+        String group = Router.RESOURCE_ROOT + "api/v1/config/group";
         assertEquals(
                 "200 Success!",
                 send(

@@ -14,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +32,6 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.errors.Refusal;
 import org.pdtoolkit.server.pd.cluster.LabelRecords;
 import org.pdtoolkit.server.support.ScriptedScheduling;
-import org.pdtoolkit.server.work.AdapterTimer;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -39,7 +40,7 @@ class KeyspacesTest {
 
     private final ScriptedScheduling cluster =
             new ScriptedScheduling(new KeyspaceRecords(() -> NOW), new LabelRecords(() -> NOW));
-    private final AdapterTimer timer = new AdapterTimer();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final KeyspaceDirectory directory = new KeyspaceDirectory(cluster::records);
     private final Keyspaces keyspaces = new Keyspaces(cluster, directory, () -> NOW, timer);
 
@@ -51,7 +52,7 @@ class KeyspacesTest {
 
     @AfterEach
     void close() {
-        timer.close();
+        timer.shutdownNow();
     }
 
     private void settings(String keyspace) {
