@@ -24,6 +24,12 @@
     <module>placement</module>
     <module>sim</module>
     <module>wire</module>
+    <module>net</module>
+    <module>cluster</module>
+    <module>config</module>
+    <module>etcd-api</module>
+    <module>pd-api</module>
+    <module>tools</module>
     <module>server</module>
     <module>tests</module>
   </modules>

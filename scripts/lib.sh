@@ -9,7 +9,7 @@ node_dist="$root/pd-node/server/target/dist"
 ctl_dist="$root/pdctl/target/dist"
 node_main=org.pdtoolkit.server.Main
 ctl_main=org.pdtoolkit.ctl.Main
-drill_main=org.pdtoolkit.server.Drill
+drill_main=org.pdtoolkit.tools.training.Drill
 # Enough for the JVM to know the way of a request by heart.
 drill_requests=20000
 

@@ -13,42 +13,27 @@
 
   <artifactId>pd-server</artifactId>
   <name>pd-server</name>
-  <description>The client port, the APIs of PD and etcd, configuration and Main.</description>
-
-  <properties>
-    <!-- Everything else has been tested by then, or soon will be: a core has time. -->
-    <test.forks>3</test.forks>
-  </properties>
+  <description>The pd-node process: Main, wiring, bootstrap, proxy mode, logging and systemd.</description>
 
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>storage-api</artifactId>
+      <artifactId>pd-config</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-raft</artifactId>
+      <artifactId>pd-etcd-api</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-kv</artifactId>
+      <artifactId>pd-api</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-member</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-placement</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-wire</artifactId>
+      <artifactId>pd-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -65,47 +50,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.logging.log4j</groupId>
-      <artifactId>log4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
@@ -117,42 +62,16 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.jsonwebtoken</groupId>
-      <artifactId>jjwt-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.jsonwebtoken</groupId>
-      <artifactId>jjwt-impl</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.jsonwebtoken</groupId>
-      <artifactId>jjwt-jackson</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-configuration2</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-toml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
@@ -163,36 +82,28 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>storage-tck</artifactId>
+      <artifactId>pd-net</artifactId>
       <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-tools</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>storage-tck</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>src/main/resources-filtered</directory>
-        <filtering>true</filtering>
-      </resource>
-    </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- So the longest, those of offline and port, do not come last and run alone. -->
-          <runOrder>alphabetical</runOrder>
-        </configuration>
-      </plugin>
       <!-- target/dist is what scripts/build hands out: this module's jar beside all it runs with. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -200,17 +111,6 @@
         <configuration>
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
         </configuration>
-        <executions>
-          <!-- org.pdtoolkit.server.support.Certificates, for pd-tests; not handed out. -->
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

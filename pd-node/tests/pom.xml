@@ -76,7 +76,7 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
-      <artifactId>pd-server</artifactId>
+      <artifactId>pd-net</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

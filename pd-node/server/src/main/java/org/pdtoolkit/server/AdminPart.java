@@ -4,54 +4,54 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionRequests;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.cluster.rule.AffinityRequests;
+import org.pdtoolkit.cluster.rule.RuleRequests;
+import org.pdtoolkit.cluster.settings.ConfigItems;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.ClusterTimestamps;
+import org.pdtoolkit.cluster.store.RecoveryRequests;
+import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.net.port.NodeInfo;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.ClusterEndpoints;
+import org.pdtoolkit.pdapi.http.operator.CheckerEndpoints;
+import org.pdtoolkit.pdapi.http.operator.ExplainEndpoints;
+import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
+import org.pdtoolkit.pdapi.http.operator.TimedEndpoints;
+import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionStatsEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.pdapi.http.rule.AffinityEndpoints;
+import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
+import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
+import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
+import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
+import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
+import org.pdtoolkit.pdapi.http.store.ProgressEndpoints;
+import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
+import org.pdtoolkit.pdapi.http.store.ResolvedEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.config.NodeConfig;
 import org.pdtoolkit.server.observe.Logging;
-import org.pdtoolkit.server.pd.cluster.AffinityRequests;
-import org.pdtoolkit.server.pd.cluster.ClusterTimestamps;
-import org.pdtoolkit.server.pd.cluster.ConfigDocument;
-import org.pdtoolkit.server.pd.cluster.HotHistory;
-import org.pdtoolkit.server.pd.cluster.LongRequests;
-import org.pdtoolkit.server.pd.cluster.RecoveryRequests;
-import org.pdtoolkit.server.pd.cluster.RegionRequests;
-import org.pdtoolkit.server.pd.cluster.RuleRequests;
-import org.pdtoolkit.server.pd.cluster.StoreChanges;
-import org.pdtoolkit.server.pd.cluster.StoreDirectory;
-import org.pdtoolkit.server.pd.http.AffinityPages;
-import org.pdtoolkit.server.pd.http.CheckerPages;
-import org.pdtoolkit.server.pd.http.ClusterPages;
-import org.pdtoolkit.server.pd.http.ConfigPages;
-import org.pdtoolkit.server.pd.http.ExplainPages;
-import org.pdtoolkit.server.pd.http.HotHistoryPages;
-import org.pdtoolkit.server.pd.http.LabelPages;
-import org.pdtoolkit.server.pd.http.LimitPages;
-import org.pdtoolkit.server.pd.http.LogPages;
-import org.pdtoolkit.server.pd.http.ProgressPages;
-import org.pdtoolkit.server.pd.http.RecoveryPages;
-import org.pdtoolkit.server.pd.http.RegionCheckPages;
-import org.pdtoolkit.server.pd.http.RegionPages;
-import org.pdtoolkit.server.pd.http.RegionStatsPages;
-import org.pdtoolkit.server.pd.http.RegionWorkPages;
-import org.pdtoolkit.server.pd.http.ResolvedPages;
-import org.pdtoolkit.server.pd.http.RulePages;
-import org.pdtoolkit.server.pd.http.SchedulerConfigPages;
-import org.pdtoolkit.server.pd.http.StorePages;
-import org.pdtoolkit.server.pd.http.TimedPages;
-import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.server.pd.settings.ConfigItems;
-import org.pdtoolkit.server.pd.settings.ControllerSettings;
-import org.pdtoolkit.server.pd.settings.NodeView;
-import org.pdtoolkit.server.pd.settings.ReplicatedConfig;
-import org.pdtoolkit.server.pd.settings.TemporarySettings;
-import org.pdtoolkit.server.port.NodeInfo;
-import org.pdtoolkit.server.rest.Pages;
-import org.pdtoolkit.server.work.BackgroundPool;
+import org.pdtoolkit.server.settings.NodeView;
 import org.pdtoolkit.wire.Version;
 
 /** How people look at the cluster and steer it over HTTP. */
@@ -104,50 +104,51 @@ final class AdminPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         StoreChanges changes = new StoreChanges(cluster, stores);
         ConfigItems items = configItems();
         return List.of(
                 clusterPages(),
                 configPages(items),
-                new LogPages(founded, items),
-                new StorePages(
+                new LogEndpoints(founded, items),
+                new StoreEndpoints(
                         founded, cluster, stores, changes, () -> unixMillis() * NANOS_PER_MILLI),
-                new LimitPages(founded, cluster, stores, changes),
-                new ProgressPages(founded, cluster),
-                new RulePages(
+                new LimitEndpoints(founded, cluster, stores, changes),
+                new ProgressEndpoints(founded, cluster),
+                new RuleEndpoints(
                         founded,
                         cluster,
                         new RuleRequests(cluster, AdminPart::unixMillis),
                         readers.executor()),
-                new LabelPages(founded, cluster, AdminPart::unixMillis, readers.executor()),
-                new AffinityPages(founded, cluster, new AffinityRequests(AdminPart::unixMillis)),
-                new TimedPages(
+                new LabelEndpoints(founded, cluster, AdminPart::unixMillis, readers.executor()),
+                new AffinityEndpoints(
+                        founded, cluster, new AffinityRequests(AdminPart::unixMillis)),
+                new TimedEndpoints(
                         founded,
                         cluster,
                         AdminPart::unixMillis,
                         () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI),
-                new RecoveryPages(
+                new RecoveryEndpoints(
                         founded,
                         new RecoveryRequests(cluster, stores, () -> unixMillis() * NANOS_PER_MILLI),
                         AdminPart::unixMillis,
                         () -> PlacementPart.CLOCKS.monotonicNanos() / NANOS_PER_MILLI),
-                new HotHistoryPages(founded, hotHistory),
-                new SchedulerConfigPages(cluster),
-                new CheckerPages(founded, cluster),
-                new ResolvedPages(founded, cluster, timestamps),
-                new RegionPages(
+                new HotHistoryEndpoints(founded, hotHistory),
+                new SchedulerConfigEndpoints(cluster),
+                new CheckerEndpoints(founded, cluster),
+                new ResolvedEndpoints(founded, cluster, timestamps),
+                new RegionEndpoints(
                         regionsKnown, cluster, new KeyspaceDirectory(cluster::records), readers),
-                new RegionCheckPages(founded, cluster, readers),
-                new RegionStatsPages(founded, cluster, readers),
-                new RegionWorkPages(
+                new RegionCheckEndpoints(founded, cluster, readers),
+                new RegionStatsEndpoints(founded, cluster, readers),
+                new RegionWorkEndpoints(
                         founded,
                         cluster,
                         new RegionRequests(new LongRequests(cluster, node.threads().timer()))),
-                new ExplainPages(founded, cluster));
+                new ExplainEndpoints(founded, cluster));
     }
 
-    private ClusterPages clusterPages() {
+    private ClusterEndpoints clusterPages() {
         NodeInfo info =
                 new NodeInfo(
                         node.config().name(),
@@ -155,7 +156,7 @@ final class AdminPart implements Part {
                         NO_BUILD,
                         NO_BUILD,
                         unixMillis() / 1_000);
-        return new ClusterPages(founded, info, this::maxReplicas);
+        return new ClusterEndpoints(founded, info, this::maxReplicas);
     }
 
     private int maxReplicas() {
@@ -175,8 +176,8 @@ final class AdminPart implements Part {
                 Logging::setLevel);
     }
 
-    private ConfigPages configPages(ConfigItems items) {
-        return new ConfigPages(
+    private ConfigEndpoints configPages(ConfigItems items) {
+        return new ConfigEndpoints(
                 founded, config, new NodeView(node.config(), Logging::level), standard, items);
     }
 

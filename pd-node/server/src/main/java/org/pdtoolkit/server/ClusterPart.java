@@ -8,9 +8,55 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.record.KeptRecords;
+import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.cluster.region.RegionDisk;
+import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionRecords;
+import org.pdtoolkit.cluster.region.WarmUp;
+import org.pdtoolkit.cluster.replication.ReplicationMode;
+import org.pdtoolkit.cluster.replication.ReplicationRecords;
+import org.pdtoolkit.cluster.rule.AffinityRecords;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.ClusterTimestamps;
+import org.pdtoolkit.cluster.store.StoreConfigRecords;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreHeartbeats;
+import org.pdtoolkit.cluster.store.StoreRecords;
+import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.pdapi.grpc.operator.OperatorCalls;
+import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
+import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
+import org.pdtoolkit.pdapi.grpc.region.QueryCounters;
+import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
+import org.pdtoolkit.pdapi.grpc.region.RegionFollower;
+import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
+import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
+import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
+import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
+import org.pdtoolkit.pdapi.http.FailureEndpoints;
+import org.pdtoolkit.pdapi.http.MemberClient;
+import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
+import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
+import org.pdtoolkit.pdapi.metrics.ClusterMetrics;
+import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
+import org.pdtoolkit.pdapi.metrics.ReplicationMetrics;
+import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
 import org.pdtoolkit.placement.ClusterListener;
 import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdScheduling;
@@ -23,53 +69,7 @@ import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.server.grpc.MemberChannels;
-import org.pdtoolkit.server.pd.cluster.AffinityRecords;
-import org.pdtoolkit.server.pd.cluster.BucketReports;
-import org.pdtoolkit.server.pd.cluster.ClusterTimestamps;
-import org.pdtoolkit.server.pd.cluster.ConfigRecords;
-import org.pdtoolkit.server.pd.cluster.FailureReporter;
-import org.pdtoolkit.server.pd.cluster.KeptRecords;
-import org.pdtoolkit.server.pd.cluster.LabelRecords;
-import org.pdtoolkit.server.pd.cluster.LongRequests;
-import org.pdtoolkit.server.pd.cluster.RegionDisk;
-import org.pdtoolkit.server.pd.cluster.RegionHistory;
-import org.pdtoolkit.server.pd.cluster.RegionRecords;
-import org.pdtoolkit.server.pd.cluster.RuleRecords;
-import org.pdtoolkit.server.pd.cluster.SchedulerRecords;
-import org.pdtoolkit.server.pd.cluster.StoreDirectory;
-import org.pdtoolkit.server.pd.cluster.StoreHeartbeats;
-import org.pdtoolkit.server.pd.cluster.StoreRecords;
-import org.pdtoolkit.server.pd.cluster.Upkeep;
-import org.pdtoolkit.server.pd.cluster.WarmUp;
-import org.pdtoolkit.server.pd.grpc.ClusterTimestampCalls;
-import org.pdtoolkit.server.pd.grpc.HeartbeatCalls;
-import org.pdtoolkit.server.pd.grpc.OperatorCalls;
-import org.pdtoolkit.server.pd.grpc.PdCalls;
-import org.pdtoolkit.server.pd.grpc.PdChecks;
-import org.pdtoolkit.server.pd.grpc.QueryCounters;
-import org.pdtoolkit.server.pd.grpc.RegionCalls;
-import org.pdtoolkit.server.pd.grpc.RegionFollower;
-import org.pdtoolkit.server.pd.grpc.SplitCalls;
-import org.pdtoolkit.server.pd.grpc.StoreCalls;
-import org.pdtoolkit.server.pd.grpc.StoreStreams;
-import org.pdtoolkit.server.pd.grpc.SyncCalls;
-import org.pdtoolkit.server.pd.http.FailureEndpoints;
-import org.pdtoolkit.server.pd.http.MemberClient;
-import org.pdtoolkit.server.pd.http.ReadyPages;
-import org.pdtoolkit.server.pd.http.ReplicationPages;
-import org.pdtoolkit.server.pd.keyspace.KeyspaceRecords;
-import org.pdtoolkit.server.pd.metrics.ClusterMetrics;
-import org.pdtoolkit.server.pd.metrics.HeartbeatMetrics;
-import org.pdtoolkit.server.pd.metrics.ReplicationMetrics;
-import org.pdtoolkit.server.pd.replication.ReplicationMode;
-import org.pdtoolkit.server.pd.replication.ReplicationRecords;
-import org.pdtoolkit.server.pd.settings.TemporarySettings;
-import org.pdtoolkit.server.pd.storeconfig.StoreConfigRecords;
-import org.pdtoolkit.server.pd.storeconfig.StoreConfigSync;
-import org.pdtoolkit.server.rest.Pages;
-import org.pdtoolkit.server.work.BackgroundPool;
-import org.pdtoolkit.server.work.FailureLog;
+import org.pdtoolkit.server.observe.FailureReporter;
 import org.pdtoolkit.wire.metapb.Store;
 
 /** Stores and regions, as they run on the PD leader. */
@@ -246,12 +246,12 @@ final class ClusterPart implements Part {
     }
 
     /** Whether this member could lead: what it knows of the cluster. */
-    CompletionStage<ReadyPages.Knowledge> knowledge() {
+    CompletionStage<ReadyEndpoints.Knowledge> knowledge() {
         return placement
                 .read(Op.Range.of(placement.key(Records.CLUSTER)).asSerializable())
                 .handle(
                         (found, failure) ->
-                                new ReadyPages.Knowledge(
+                                new ReadyEndpoints.Knowledge(
                                         failure == null && found.first() != null,
                                         disk.loaded().isDone()));
     }
@@ -284,9 +284,9 @@ final class ClusterPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         return List.of(
-                new ReplicationPages(placement, replication),
+                new ReplicationEndpoints(placement, replication),
                 new FailureEndpoints(placement, cluster));
     }
 

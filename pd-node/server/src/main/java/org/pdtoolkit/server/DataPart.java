@@ -6,34 +6,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.keyspace.Keyspaces;
+import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.cluster.replication.DrStateFile;
+import org.pdtoolkit.cluster.resource.ResourceGroups;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
+import org.pdtoolkit.pdapi.grpc.gc.OldGcCalls;
+import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
+import org.pdtoolkit.pdapi.grpc.maintenance.MarkerCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
+import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
+import org.pdtoolkit.pdapi.grpc.resource.ResourceManagerService;
+import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
+import org.pdtoolkit.pdapi.http.keyspace.KeyspaceEndpoints;
+import org.pdtoolkit.pdapi.http.keyspace.MetaGroupEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
+import org.pdtoolkit.pdapi.http.resource.ResourceEndpoints;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
-import org.pdtoolkit.server.pd.cluster.Markers;
-import org.pdtoolkit.server.pd.gc.SafePoints;
-import org.pdtoolkit.server.pd.grpc.GcCalls;
-import org.pdtoolkit.server.pd.grpc.GlobalConfigCalls;
-import org.pdtoolkit.server.pd.grpc.GuardedKv;
-import org.pdtoolkit.server.pd.grpc.KeyspaceCalls;
-import org.pdtoolkit.server.pd.grpc.MarkerCalls;
-import org.pdtoolkit.server.pd.grpc.MetaStorageService;
-import org.pdtoolkit.server.pd.grpc.OldGcCalls;
-import org.pdtoolkit.server.pd.grpc.PdCalls;
-import org.pdtoolkit.server.pd.grpc.PdChecks;
-import org.pdtoolkit.server.pd.grpc.ResourceManagerService;
-import org.pdtoolkit.server.pd.http.GcPages;
-import org.pdtoolkit.server.pd.http.KeyspacePages;
-import org.pdtoolkit.server.pd.http.MarkerPages;
-import org.pdtoolkit.server.pd.http.MetaGroupPages;
-import org.pdtoolkit.server.pd.http.ResourcePages;
-import org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.server.pd.keyspace.Keyspaces;
-import org.pdtoolkit.server.pd.replication.DrStateFile;
-import org.pdtoolkit.server.pd.resource.ResourceGroups;
-import org.pdtoolkit.server.pd.settings.ControllerSettings;
-import org.pdtoolkit.server.rest.Pages;
-import org.pdtoolkit.server.work.BackgroundPool;
-import org.pdtoolkit.server.work.UnreadableKeys;
 
 /**
  * What PD keeps for stores and clients, beside the cluster itself: garbage collection, keyspaces,
@@ -122,13 +122,13 @@ final class DataPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         return List.of(
-                new GcPages(placement.cluster(), safePoints),
-                new KeyspacePages(placement.cluster(), keyspaces),
-                new MetaGroupPages(placement.cluster(), cluster),
-                new MarkerPages(markers),
-                new ResourcePages(
+                new GcEndpoints(placement.cluster(), safePoints),
+                new KeyspaceEndpoints(placement.cluster(), keyspaces),
+                new MetaGroupEndpoints(placement.cluster(), cluster),
+                new MarkerEndpoints(markers),
+                new ResourceEndpoints(
                         resourceGroups,
                         new ControllerSettings(placement.kv()),
                         keyspaces.directory()));

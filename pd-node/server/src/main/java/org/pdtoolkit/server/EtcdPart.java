@@ -7,6 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.pdtoolkit.config.AuthToken;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.etcdapi.grpc.EtcdAccess;
+import org.pdtoolkit.etcdapi.grpc.EtcdBackend;
+import org.pdtoolkit.etcdapi.grpc.EtcdServices;
+import org.pdtoolkit.etcdapi.http.EtcdEndpoints;
 import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.member.NodeRuntime;
@@ -14,23 +20,17 @@ import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
-import org.pdtoolkit.server.config.AuthToken;
-import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.etcd.auth.JwtTokens;
-import org.pdtoolkit.server.etcd.auth.PasswordHasher;
-import org.pdtoolkit.server.etcd.auth.SimpleTokens;
-import org.pdtoolkit.server.etcd.auth.TokenService;
-import org.pdtoolkit.server.etcd.grpc.EtcdAccess;
-import org.pdtoolkit.server.etcd.grpc.EtcdBackend;
-import org.pdtoolkit.server.etcd.grpc.EtcdServices;
-import org.pdtoolkit.server.etcd.pages.EtcdPages;
-import org.pdtoolkit.server.observe.HealthChecks;
-import org.pdtoolkit.server.observe.Histogram;
-import org.pdtoolkit.server.observe.MetricRegistry;
+import org.pdtoolkit.net.auth.JwtTokens;
+import org.pdtoolkit.net.auth.PasswordHasher;
+import org.pdtoolkit.net.auth.SimpleTokens;
+import org.pdtoolkit.net.auth.TokenService;
+import org.pdtoolkit.net.observe.HealthChecks;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
-import org.pdtoolkit.server.pd.grpc.GuardedKv;
-import org.pdtoolkit.server.port.PortLimits;
-import org.pdtoolkit.server.rest.Pages;
 import org.pdtoolkit.wire.Version;
 
 /** What every node is: an etcd, with its services, pages and figures. */
@@ -46,7 +46,7 @@ final class EtcdPart implements Part {
 
     private final EtcdServices etcd;
     private final HealthChecks checks;
-    private final EtcdPages pages;
+    private final EtcdEndpoints pages;
 
     EtcdPart(NodeSetup node) {
         NodeRuntime runtime = node.runtime();
@@ -59,7 +59,7 @@ final class EtcdPart implements Part {
                         runtime.consensus(),
                         runtime.kv(),
                         () -> alarmNames(runtime.alarms().local()));
-        pages = new EtcdPages(checks, node.metrics());
+        pages = new EtcdEndpoints(checks, node.metrics());
     }
 
     /** Whether this member does its work. */
@@ -111,7 +111,7 @@ final class EtcdPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         return List.of(pages);
     }
 

@@ -8,24 +8,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.DiscoverySettings;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.DiscoverySettings;
-import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.net.port.PortException;
+import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
-import org.pdtoolkit.server.offline.SnapshotCommand;
-import org.pdtoolkit.server.offline.StorageCommand;
-import org.pdtoolkit.server.pd.settings.FileSettings;
-import org.pdtoolkit.server.port.PortException;
 import org.pdtoolkit.server.proxy.ProxyNode;
+import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
-import org.pdtoolkit.server.stores.StoresCommand;
 import org.pdtoolkit.server.systemd.ServiceManager;
-import org.pdtoolkit.server.tls.TlsFileException;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.tools.simulator.StoresCommand;
+import org.pdtoolkit.tools.snapshot.SnapshotCommand;
+import org.pdtoolkit.tools.storage.StorageCommand;
 
 /**
  * The pd-node command.

@@ -1,10 +1,10 @@
 package org.pdtoolkit.server;
 
 import java.util.Optional;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.NodeRuntime;
-import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.observe.MetricRegistry;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
  * What a part may take of its node.

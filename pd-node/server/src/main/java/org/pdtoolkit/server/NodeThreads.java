@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.pdtoolkit.server.work.AdapterTimer;
-import org.pdtoolkit.server.work.FailureLog;
+import org.pdtoolkit.net.work.AdapterTimer;
+import org.pdtoolkit.net.work.FailureLog;
 
 /**
  * The threads of the parts. A part whose state grows with the cluster, as that of stores and

@@ -3,8 +3,8 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
-import org.pdtoolkit.server.pd.grpc.PdCalls;
-import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
 
 /**
  * One subject of the node: its state, and how clients reach it. {@link Parts} lists all.
@@ -33,7 +33,7 @@ interface Part extends AutoCloseable {
     }
 
     /** HTTP pages. */
-    default List<Pages> pages() {
+    default List<HttpEndpoints> pages() {
         return List.of();
     }
 

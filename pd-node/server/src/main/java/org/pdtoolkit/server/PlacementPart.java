@@ -11,8 +11,24 @@ import java.util.concurrent.TimeoutException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.LeaderChange;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.member.IdCalls;
+import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
+import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
+import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
+import org.pdtoolkit.pdapi.grpc.tso.AllocatorClient;
+import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
+import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
+import org.pdtoolkit.pdapi.http.ElectionEndpoints;
+import org.pdtoolkit.pdapi.http.MemberClient;
+import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
+import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
@@ -20,27 +36,11 @@ import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
-import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.grpc.MemberChannels;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.PlacementMetrics;
-import org.pdtoolkit.server.pd.grpc.AllocatorCalls;
-import org.pdtoolkit.server.pd.grpc.AllocatorClient;
-import org.pdtoolkit.server.pd.grpc.BootstrapCalls;
-import org.pdtoolkit.server.pd.grpc.IdCalls;
-import org.pdtoolkit.server.pd.grpc.LeaderChange;
-import org.pdtoolkit.server.pd.grpc.MemberCalls;
-import org.pdtoolkit.server.pd.grpc.PdCalls;
-import org.pdtoolkit.server.pd.grpc.TsoCalls;
-import org.pdtoolkit.server.pd.grpc.TsoCounters;
-import org.pdtoolkit.server.pd.http.AllocatorPages;
-import org.pdtoolkit.server.pd.http.ElectionPages;
-import org.pdtoolkit.server.pd.http.MemberClient;
-import org.pdtoolkit.server.pd.http.MemberPages;
-import org.pdtoolkit.server.pd.settings.FileSettings;
-import org.pdtoolkit.server.pd.settings.SettingsSeed;
-import org.pdtoolkit.server.rest.Pages;
+import org.pdtoolkit.server.settings.FileSettings;
+import org.pdtoolkit.server.settings.SettingsSeed;
 import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.pdpb.Member;
 
@@ -172,11 +172,11 @@ final class PlacementPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         return List.of(
-                new MemberPages(driver, driver, driver, node.runtime().members(), memberClient),
-                new ElectionPages(driver),
-                new AllocatorPages(driver));
+                new MemberEndpoints(driver, driver, driver, node.runtime().members(), memberClient),
+                new ElectionEndpoints(driver),
+                new AllocatorEndpoints(driver));
     }
 
     /** Takes part in elections from now on. */

@@ -2,7 +2,7 @@ package org.pdtoolkit.server;
 
 import java.util.List;
 import java.util.function.Supplier;
-import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.proxy.ProxySettings;
 import org.pdtoolkit.server.start.discovery.Discovery;
@@ -13,8 +13,8 @@ final class ProxyNodes {
 
     /**
      * @throws org.pdtoolkit.member.start.NodeStartException the members cannot be found
-     * @throws org.pdtoolkit.server.port.PortException the port cannot be opened or the data
-     *     directory cannot be used
+     * @throws org.pdtoolkit.net.port.PortException the port cannot be opened or the data directory
+     *     cannot be used
      */
     static ProxyNode start(NodeConfig config) {
         return start(config, () -> new Discovery(config).peerUrls());

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.server.observe.Logging;
-import org.pdtoolkit.server.pd.settings.FileSettings;
+import org.pdtoolkit.server.settings.FileSettings;
 
 /** Reads the configuration again and takes over what can change while the node runs. */
 final class Reloading implements Runnable {

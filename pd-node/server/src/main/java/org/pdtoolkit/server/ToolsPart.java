@@ -3,26 +3,26 @@ package org.pdtoolkit.server;
 import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.List;
-import org.pdtoolkit.server.observe.HealthChecks;
-import org.pdtoolkit.server.pd.access.Audit;
-import org.pdtoolkit.server.pd.access.AuditLog;
-import org.pdtoolkit.server.pd.access.CallGuard;
-import org.pdtoolkit.server.pd.access.RequestGuard;
-import org.pdtoolkit.server.pd.cluster.ConfigDocument;
-import org.pdtoolkit.server.pd.cluster.MaintenanceTasks;
-import org.pdtoolkit.server.pd.cluster.Markers;
-import org.pdtoolkit.server.pd.http.AbsentPages;
-import org.pdtoolkit.server.pd.http.AuditPages;
-import org.pdtoolkit.server.pd.http.CachePages;
-import org.pdtoolkit.server.pd.http.DescriptionPages;
-import org.pdtoolkit.server.pd.http.GuardPages;
-import org.pdtoolkit.server.pd.http.MaintenancePages;
-import org.pdtoolkit.server.pd.http.ReadyPages;
-import org.pdtoolkit.server.pd.http.RestorePages;
-import org.pdtoolkit.server.pd.http.ServicePages;
-import org.pdtoolkit.server.pd.settings.ConfigView;
-import org.pdtoolkit.server.rest.Pages;
-import org.pdtoolkit.server.work.Retry;
+import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
+import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.settings.ConfigView;
+import org.pdtoolkit.net.observe.HealthChecks;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.Retry;
+import org.pdtoolkit.pdapi.access.Audit;
+import org.pdtoolkit.pdapi.access.AuditLog;
+import org.pdtoolkit.pdapi.access.CallGuard;
+import org.pdtoolkit.pdapi.access.RequestGuard;
+import org.pdtoolkit.pdapi.http.AbsentEndpoints;
+import org.pdtoolkit.pdapi.http.DescriptionEndpoints;
+import org.pdtoolkit.pdapi.http.ServiceEndpoints;
+import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
+import org.pdtoolkit.pdapi.http.access.GuardEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.MaintenanceEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.RestoreEndpoints;
+import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
+import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** What tools call that install, restart and restore clusters. */
@@ -62,7 +62,7 @@ final class ToolsPart implements Part {
     }
 
     @Override
-    public List<Pages> pages() {
+    public List<HttpEndpoints> pages() {
         Retry retry = new Retry(node.threads().timer(), AUDIT_PAUSE_MILLIS, AUDIT_LIMIT_MILLIS);
         AuditLog log =
                 new AuditLog(
@@ -74,21 +74,21 @@ final class ToolsPart implements Part {
                 new Audit(
                         log, node.config().name(), PlacementPart.CLOCKS::wallMillis, retry.timer());
         return List.of(
-                new AuditPages(log),
-                new DescriptionPages(),
-                new GuardPages(
+                new AuditEndpoints(log),
+                new DescriptionEndpoints(),
+                new GuardEndpoints(
                         placement.cluster(), guard, audit, ToolsPart::isCall, node.metrics()),
-                new ReadyPages(checks, cluster::knowledge),
-                new MaintenancePages(
+                new ReadyEndpoints(checks, cluster::knowledge),
+                new MaintenanceEndpoints(
                         new MaintenanceTasks(placement.kv(), PlacementPart.CLOCKS::wallMillis)),
-                new RestorePages(
+                new RestoreEndpoints(
                         placement.cluster(),
                         placement.driver(),
                         new Markers(placement.kv()),
                         this::aheadMillis),
-                new CachePages(placement.cluster(), cluster.regionCache(), cluster::followAnew),
-                new ServicePages(placement.cluster()),
-                new AbsentPages());
+                new CacheEndpoints(placement.cluster(), cluster.regionCache(), cluster::followAnew),
+                new ServiceEndpoints(placement.cluster()),
+                new AbsentEndpoints());
     }
 
     private long aheadMillis() {

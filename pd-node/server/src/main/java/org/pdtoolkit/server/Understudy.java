@@ -1,8 +1,8 @@
 package org.pdtoolkit.server;
 
+import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.driver.Rehearsal;
-import org.pdtoolkit.server.pd.resource.ResourceGroups;
 
 /**
  * Learns the part of the PD leader soon after the start, so that this member takes over quickly

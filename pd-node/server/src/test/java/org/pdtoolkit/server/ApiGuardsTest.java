@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
+import org.pdtoolkit.net.support.RawCall;
+import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.server.GuardedNode.Response;
-import org.pdtoolkit.server.etcd.gateway.GatewayRoute;
-import org.pdtoolkit.server.pd.access.ApiRoute;
-import org.pdtoolkit.server.support.RawCall;
-import org.pdtoolkit.server.support.RawHttp;
 
 /**
  * Holds every RPC and HTTP route of a real node against authentication, the quota and the size

@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.config.ConfigKey;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.ConfigSchema;
+import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.ParserFuzz;
-import org.pdtoolkit.server.config.ConfigKey;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.server.config.ConfigSchema;
-import org.pdtoolkit.server.config.LoadResult;
 
 /** Bad values in files, flags and variables give a configuration or an error that explains. */
 class GeneratedConfigTest {

@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.server.work.FailureLog;
+import org.pdtoolkit.net.work.FailureLog;
 
 class NodeThreadsTest {
     @Test

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.Loopback;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.wire.JsonTree;
 
 /** A whole node in this process, on an existing data directory of a one-member cluster. */
 public final class SingleNode implements AutoCloseable {

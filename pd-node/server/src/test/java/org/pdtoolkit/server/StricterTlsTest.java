@@ -30,18 +30,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.server.config.LoadResult;
-import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.config.TlsSettings;
-import org.pdtoolkit.server.port.ClientPort;
-import org.pdtoolkit.server.port.HttpReply;
-import org.pdtoolkit.server.port.PortLimits;
-import org.pdtoolkit.server.support.Certificates;
-import org.pdtoolkit.server.support.Ports;
-import org.pdtoolkit.server.support.RawHttp;
-import org.pdtoolkit.server.tls.TlsContexts;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.TlsSettings;
+import org.pdtoolkit.net.port.ClientPort;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
 
 /** Flags that make TLS stricter, as the other side of a connection notices them. */
 @Tag("slow")

@@ -3,6 +3,11 @@ package org.pdtoolkit.server.observe;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.net.observe.Counters;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.Histograms;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.Readings;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.StepDownReason;
 

@@ -13,8 +13,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.config.Configurator;
-import org.pdtoolkit.server.config.NodeConfig;
-import org.pdtoolkit.server.work.Redaction;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.wire.Redaction;
 
 /**
  * Sets Log4j up from the node's configuration, without looking for files of its own.

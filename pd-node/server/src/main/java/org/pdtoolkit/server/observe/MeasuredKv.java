@@ -6,6 +6,9 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.Histograms;
+import org.pdtoolkit.net.observe.MetricRegistry;
 
 /**
  * The store for PD's own use: measures its transactions, for PD's dashboards. Those of etcd's

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.placement.PdLeadership;
 
 /** Figures of consensus and leadership, under PD's and etcd's names where they exist. */

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.Readings;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementEvent;

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.pdtoolkit.server.work.FailureLog;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.Readings;
+import org.pdtoolkit.net.work.FailureLog;
 
 /** Figures of the process and its Java machine, under the names every dashboard knows. */
 public final class ProcessMetrics {

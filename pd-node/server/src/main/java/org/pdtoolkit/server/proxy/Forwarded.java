@@ -3,9 +3,9 @@ package org.pdtoolkit.server.proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.pdtoolkit.server.port.EndToEndFields;
-import org.pdtoolkit.server.port.HttpCall;
-import org.pdtoolkit.server.port.HttpField;
+import org.pdtoolkit.net.port.EndToEndFields;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
 
 /** Which header fields travel through a proxy, and who they came for. */
 final class Forwarded {

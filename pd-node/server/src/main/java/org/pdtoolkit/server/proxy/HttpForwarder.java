@@ -17,11 +17,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.server.observe.Reasons;
-import org.pdtoolkit.server.port.HttpCall;
-import org.pdtoolkit.server.port.HttpField;
-import org.pdtoolkit.server.port.HttpReply;
-import org.pdtoolkit.server.port.Outbound;
+import org.pdtoolkit.net.errors.Reasons;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 
 /**

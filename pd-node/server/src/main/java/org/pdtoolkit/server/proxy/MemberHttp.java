@@ -4,8 +4,8 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import org.pdtoolkit.server.tls.TlsContexts;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
  * The HTTP/1.1 client that asks members; made on first use, because that takes longer than opening
@@ -20,7 +20,7 @@ final class MemberHttp {
     private HttpClient client;
 
     /**
-     * @throws org.pdtoolkit.server.tls.TlsFileException the files are unusable
+     * @throws org.pdtoolkit.net.tls.TlsFileException the files are unusable
      */
     MemberHttp(Duration dial, Optional<TlsFiles> tls) {
         this.dial = dial;

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import org.pdtoolkit.server.etcd.gateway.GatewayRoute;
-import org.pdtoolkit.server.etcd.gateway.JsonMessages;
-import org.pdtoolkit.server.etcd.gateway.JsonMessages.BadBodyException;
-import org.pdtoolkit.server.observe.MetricRegistry;
-import org.pdtoolkit.server.port.HttpCall;
-import org.pdtoolkit.server.port.HttpHandler;
-import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
+import org.pdtoolkit.etcdapi.gateway.JsonMessages;
+import org.pdtoolkit.etcdapi.gateway.JsonMessages.BadBodyException;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpHandler;
+import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
 
 /**

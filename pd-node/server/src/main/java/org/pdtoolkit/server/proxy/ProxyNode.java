@@ -11,12 +11,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.server.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.port.ClientPort;
+import org.pdtoolkit.net.port.PortContent;
+import org.pdtoolkit.net.port.PortException;
+import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.server.observe.ProcessMetrics;
-import org.pdtoolkit.server.port.ClientPort;
-import org.pdtoolkit.server.port.PortContent;
-import org.pdtoolkit.server.port.PortException;
-import org.pdtoolkit.server.port.PortLimits;
 
 /**
  * A node in proxy mode: a client port in front of the members of a cluster.

@@ -1,6 +1,6 @@
 package org.pdtoolkit.server.proxy;
 
-import org.pdtoolkit.server.port.HttpReply;
+import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /** The proxy's own answers. */

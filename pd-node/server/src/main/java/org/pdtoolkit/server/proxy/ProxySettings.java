@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
  * What a proxy is started with.

@@ -2,13 +2,13 @@ package org.pdtoolkit.server.start;
 
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
+import org.pdtoolkit.config.DiscoverySettings;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.DiscoverySettings;
-import org.pdtoolkit.server.config.NodeConfig;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.start.discovery.Discovery;
-import org.pdtoolkit.server.tls.TlsFiles;
 
 /** Chooses the source of the cluster that the configuration names; at most one is set. */
 public final class ColdStarts implements ColdStart {

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.NodeConfig;
 
 /**
  * Joins a cluster that has been told of this member: asks the peer ports of the others for the list

@@ -11,7 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.support.MemoryKv;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.support.MetricText;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementEvent.ClockBehind;
@@ -24,9 +28,6 @@ import org.pdtoolkit.placement.PlacementEvent.WindowNotSaved;
 import org.pdtoolkit.placement.PlacementEvent.WindowSaved;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
-import org.pdtoolkit.server.support.MemoryKv;
-import org.pdtoolkit.server.support.MetricText;
-import org.pdtoolkit.server.support.ScriptedPlacement;
 
 /** The figures that PD's alerts on changes of the leader and on the clock read. */
 class PlacementMetricsTest {

@@ -6,8 +6,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.server.port.HttpCall;
-import org.pdtoolkit.server.port.HttpField;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
 
 class ForwardedTest {
     private static List<HttpField> onward(HttpField... fields) {

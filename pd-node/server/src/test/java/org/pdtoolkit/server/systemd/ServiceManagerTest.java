@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.server.support.NotifyListener;
+import org.pdtoolkit.net.support.NotifyListener;
 
 class ServiceManagerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);

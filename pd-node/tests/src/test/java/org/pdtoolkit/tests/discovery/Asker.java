@@ -11,10 +11,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.ConfigLoader;
-import org.pdtoolkit.server.config.LoadResult;
 import org.pdtoolkit.server.start.discovery.Discovery;
 
 /** Asks as nodes without data do that are started with some flags. Thread: any. */

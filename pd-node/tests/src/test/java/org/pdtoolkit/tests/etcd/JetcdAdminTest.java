@@ -49,9 +49,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.offline.SnapshotCommand;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 
 /**
  * Maintenance, members, users and roles through jetcd over TLS; at last with a token across a kill

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.server.rest.JsonTree;
-import org.pdtoolkit.server.support.Certificates;
+import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.wire.JsonTree;
 
 /** The audit log of real members, and their answers beside the API description. */
 @Timeout(240)

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.member.disk.StorageChoice;
-import org.pdtoolkit.server.offline.StorageCommand;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** {@code pd-node storage} as a process, on the data dirs of real nodes. */
 class OfflineToolTest {

@@ -32,8 +32,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.support.Certificates;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 

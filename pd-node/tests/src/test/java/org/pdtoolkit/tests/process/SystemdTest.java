@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.support.NotifyListener;
+import org.pdtoolkit.net.support.NotifyListener;
 
 /**
  * Nodes as systemd runs them, with this class in systemd's place; and the unit, as far as systemd's

@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.server.support.Certificates;
-import org.pdtoolkit.server.tls.TlsFiles;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.tls.TlsFiles;
 
 /** A certificate does not turn TLS on: the scheme of the URL does, on either port. */
 class TlsPerUrlTest {

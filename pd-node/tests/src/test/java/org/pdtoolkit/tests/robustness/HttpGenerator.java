@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import org.pdtoolkit.server.pd.access.OpenApi;
-import org.pdtoolkit.server.rest.JsonTree;
+import org.pdtoolkit.pdapi.access.OpenApi;
+import org.pdtoolkit.wire.JsonTree;
 
 /** Generates requests to PD's HTTP API from its OpenAPI description, and for single settings. */
 final class HttpGenerator {

@@ -8,7 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.server.port.PlainBytes;
+import org.pdtoolkit.net.port.PlainBytes;
 
 /**
  * A gRPC call of any method, with serialized messages.

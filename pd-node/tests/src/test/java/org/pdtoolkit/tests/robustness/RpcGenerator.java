@@ -20,7 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pdtoolkit.server.etcd.gateway.GatewayRoute;
+import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.server.support.RawHttp;
+import org.pdtoolkit.net.support.RawHttp;
 
 /** One client that sends generated requests, one at a time, and classifies the responses. */
 final class Sender implements AutoCloseable {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.pdtoolkit.server.support.RawHttp;
+import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.wire.metapb.Peer;

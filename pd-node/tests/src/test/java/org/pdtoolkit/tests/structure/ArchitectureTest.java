@@ -369,8 +369,8 @@ class ArchitectureTest {
     @Test
     void everyPageAndCallIsServed() {
         DescribedPredicate<JavaClass> served =
-                assignableTo("org.pdtoolkit.server.rest.Pages")
-                        .or(assignableTo("org.pdtoolkit.server.pd.grpc.PdCalls"))
+                assignableTo("org.pdtoolkit.net.rest.HttpEndpoints")
+                        .or(assignableTo("org.pdtoolkit.pdapi.grpc.PdCalls"))
                         .and(not(INTERFACES));
         assertTrue(CLASSES.stream().anyMatch(served), "there are pages and calls");
         for (JavaClass pages : CLASSES.that(served)) {

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.DiscoverySettings;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.DiscoverySettings;
-import org.pdtoolkit.server.config.NodeConfig;
 
 /** The initial cluster as the configuration says that it is to be found. */
 public final class Discovery {

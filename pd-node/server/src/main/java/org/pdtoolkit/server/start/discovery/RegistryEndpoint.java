@@ -6,14 +6,14 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.config.DiscoverySettings;
+import org.pdtoolkit.config.DiscoverySettings.Times;
+import org.pdtoolkit.config.DiscoverySettings.Transport;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.DiscoverySettings;
-import org.pdtoolkit.server.config.DiscoverySettings.Times;
-import org.pdtoolkit.server.config.DiscoverySettings.Transport;
-import org.pdtoolkit.server.port.Outbound;
-import org.pdtoolkit.server.tls.TlsContexts;
-import org.pdtoolkit.server.tls.TlsFileException;
+import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFileException;
 
 /** One endpoint of a registry, connected to on first use. */
 final class RegistryEndpoint implements AutoCloseable {

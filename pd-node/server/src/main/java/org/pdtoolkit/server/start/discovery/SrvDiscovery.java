@@ -14,9 +14,9 @@ import java.util.Set;
 import javax.naming.NamingException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.DiscoverySettings;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.config.DiscoverySettings;
 
 /**
  * The founders as SRV records name them: each target is a peer port. The one whose address is an

@@ -22,7 +22,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.server.port.Outbound;
+import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.start.discovery.KeysReply.Node;
 
 /**

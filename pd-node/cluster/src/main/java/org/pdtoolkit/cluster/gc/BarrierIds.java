@@ -1,0 +1,27 @@
+package org.pdtoolkit.cluster.gc;
+
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/** Barrier and service ids, which are arbitrary bytes. */
+public final class BarrierIds {
+    static final int BYTES_MAX = 4_096;
+
+    private BarrierIds() {}
+
+    /**
+     * Returns an id for a JSON or protobuf string: unchanged if it is UTF-8, otherwise with {@code
+     * \xNN} escapes, so that different ids remain distinguishable.
+     */
+    public static String display(Bytes id) {
+        String decoded = id.toUtf8();
+        return Bytes.utf8(decoded).equals(id) ? decoded : id.toString();
+    }
+
+    static void checkLength(Bytes id) {
+        if (id.size() > BYTES_MAX) {
+            throw new Refusal(DataErrors.GC_BARRIER_ID_TOO_LONG, id.size(), BYTES_MAX);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.util.Optional;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyRange;
+
+/**
+ * The barriers that a request has to read. Setting or deleting a barrier reads only that barrier,
+ * so its cost does not depend on the others.
+ *
+ * @param id empty selects all ids
+ */
+record BarrierSelection(boolean scoped, boolean global, boolean sessions, Optional<Bytes> id) {
+    static final BarrierSelection NONE =
+            new BarrierSelection(false, false, false, Optional.empty());
+
+    static final BarrierSelection SCOPED =
+            new BarrierSelection(true, false, false, Optional.empty());
+
+    static final BarrierSelection SCOPED_AND_GLOBAL =
+            new BarrierSelection(true, true, false, Optional.empty());
+
+    /** Everything that can block the txn safe point. */
+    static final BarrierSelection BLOCKERS =
+            new BarrierSelection(true, true, true, Optional.empty());
+
+    static BarrierSelection scoped(Bytes id) {
+        BarrierIds.checkLength(id);
+        return new BarrierSelection(true, false, false, Optional.of(id));
+    }
+
+    static BarrierSelection global(Bytes id) {
+        BarrierIds.checkLength(id);
+        return new BarrierSelection(false, true, false, Optional.of(id));
+    }
+
+    KeyRange keys(Bytes prefix) {
+        return id.map(one -> KeyRange.single(prefix.concat(one)))
+                .orElseGet(() -> KeyRange.prefix(prefix));
+    }
+}

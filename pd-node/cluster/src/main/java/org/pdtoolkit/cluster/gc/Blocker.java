@@ -1,0 +1,25 @@
+package org.pdtoolkit.cluster.gc;
+
+import org.pdtoolkit.bytes.Bytes;
+
+/**
+ * What holds the transaction safe point back.
+ *
+ * @param id of the barrier, or the server's name for itself
+ * @param expirySeconds as in {@link Barrier}
+ */
+public record Blocker(Kind kind, Bytes id, long ts, long expirySeconds) {
+    public enum Kind {
+        BARRIER,
+        GLOBAL_BARRIER,
+        SESSION
+    }
+
+    static Blocker of(Kind kind, Barrier barrier) {
+        return new Blocker(kind, barrier.id(), barrier.ts(), barrier.expirySeconds());
+    }
+
+    static Blocker of(GcState.Session session) {
+        return new Blocker(Kind.SESSION, session.server(), session.startTs(), Barrier.NEVER);
+    }
+}

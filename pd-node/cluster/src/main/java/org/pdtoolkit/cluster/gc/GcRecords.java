@@ -1,0 +1,293 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.StoreSnapshot;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.GoQuote;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Keys and values of garbage collection. The transaction safe point stands outside of PD's own
+ * keys: TiDB and its clients read it there themselves.
+ *
+ * <p>Source: PD's {@code pkg/storage/endpoint/gc_states.go}.
+ */
+final class GcRecords {
+    private static final int DECIMAL = 10;
+    private static final int HEXADECIMAL = 16;
+    private static final String UNREADABLE_REMEDY =
+            "; this GC barrier blocks garbage collection until it is set again or deleted";
+
+    private final PdKv kv;
+    private final UnreadableKeys unreadable;
+
+    GcRecords(PdKv kv, UnreadableKeys unreadable) {
+        this.kv = kv;
+        this.unreadable = unreadable;
+    }
+
+    /** Decimal; every change of anything here raises it. */
+    Bytes revision() {
+        return kv.key("gc/gc_state_revision");
+    }
+
+    Bytes txnSafePoint(GcScope scope) {
+        return Bytes.utf8(ofTidb(scope) + "/tidb/store/gcworker/saved_safe_point");
+    }
+
+    Bytes gcSafePoint(GcScope scope) {
+        return scope.shared()
+                ? kv.key("gc/safe_point")
+                : kv.key("keyspaces/gc_safe_point/" + padded(scope));
+    }
+
+    private Bytes barriers(GcScope scope) {
+        return scope.shared()
+                ? kv.key("gc/safe_point/service/")
+                : kv.key("keyspaces/service_safe_point/" + padded(scope) + '/');
+    }
+
+    private Bytes globalBarriers() {
+        return kv.key("gc/global_gc_barriers/");
+    }
+
+    private static Bytes sessions(GcScope scope) {
+        return Bytes.utf8(ofTidb(scope) + "/tidb/server/minstartts/");
+    }
+
+    private static String ofTidb(GcScope scope) {
+        return scope.shared() ? "" : "/keyspaces/tidb/" + scope.keyspaceId();
+    }
+
+    private static String padded(GcScope scope) {
+        return String.format(Locale.ROOT, "%08d", scope.keyspaceId());
+    }
+
+    /** Reads the txn safe point alone. */
+    long readTxnSafePoint(GcScope scope, StoreSnapshot store) {
+        KeyValue pair = store.get(txnSafePoint(scope));
+        return pair == null ? 0 : decimal(pair);
+    }
+
+    /** Reads both safe points and the selected barriers. */
+    GcState state(GcScope scope, BarrierSelection selection, StoreSnapshot store) {
+        return new GcState(
+                readTxnSafePoint(scope, store),
+                readGcSafePoint(scope, store),
+                selection.scoped()
+                        ? readBarriers(barriers(scope), selection, store, GcRecords::barrier)
+                        : Map.of(),
+                selection.global()
+                        ? readBarriers(globalBarriers(), selection, store, GcRecords::globalBarrier)
+                        : Map.of(),
+                selection.sessions() ? oldestSession(scope, store) : Optional.empty());
+    }
+
+    private long readGcSafePoint(GcScope scope, StoreSnapshot store) {
+        KeyValue pair = store.get(gcSafePoint(scope));
+        if (pair == null) {
+            return 0;
+        }
+        try {
+            return scope.shared()
+                    ? number(pair, HEXADECIMAL)
+                    : timestamp(fields(pair), "safe_point");
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(DataErrors.GC_SAFE_POINT_UNREADABLE, pair.key(), e.getMessage());
+        }
+    }
+
+    /** Takes each id from the key, because the JSON value cannot hold arbitrary bytes. */
+    private Map<Bytes, Barrier> readBarriers(
+            Bytes prefix,
+            BarrierSelection selection,
+            StoreSnapshot store,
+            BiFunction<Bytes, Map<?, ?>, Barrier> decoder) {
+        KeyRange keys = selection.keys(prefix);
+        unreadable.remove(keys);
+        Map<Bytes, Barrier> barriers = new TreeMap<>();
+        store.forEach(
+                keys,
+                pair -> {
+                    Bytes id = suffix(pair, prefix);
+                    try {
+                        barriers.put(id, decoder.apply(id, fields(pair)));
+                    } catch (IllegalArgumentException e) {
+                        unreadable.add(pair.key(), e.getMessage() + UNREADABLE_REMEDY);
+                        barriers.put(id, Barrier.unreadable(id));
+                    }
+                });
+        return barriers;
+    }
+
+    private static Bytes suffix(KeyValue pair, Bytes prefix) {
+        return Bytes.copyOf(pair.key().toArray(), prefix.size(), pair.key().size());
+    }
+
+    private static Barrier barrier(Bytes id, Map<?, ?> fields) {
+        return new Barrier(id, timestamp(fields, "safe_point"), expiry(fields, "expired_at"));
+    }
+
+    private static Barrier globalBarrier(Bytes id, Map<?, ?> fields) {
+        return new Barrier(id, timestamp(fields, "barrier_ts"), expiry(fields, "expiration_time"));
+    }
+
+    /** A session that reports 0 has no transaction, and must not hide those that have. */
+    private static Optional<GcState.Session> oldestSession(GcScope scope, StoreSnapshot store) {
+        Bytes prefix = sessions(scope);
+        List<GcState.Session> sessions = new ArrayList<>();
+        store.forEach(
+                KeyRange.prefix(prefix),
+                pair -> sessions.add(new GcState.Session(suffix(pair, prefix), decimal(pair))));
+        return sessions.stream()
+                .filter(session -> session.startTs() != 0)
+                .min((a, b) -> Long.compareUnsigned(a.startTs(), b.startTs()));
+    }
+
+    private static long decimal(KeyValue pair) {
+        return number(pair, DECIMAL);
+    }
+
+    /** Some of these keys are written by clients. */
+    private static long number(KeyValue pair, int radix) {
+        String text = pair.value().toUtf8();
+        try {
+            return Long.parseUnsignedLong(text, radix);
+        } catch (NumberFormatException e) {
+            boolean digits = !text.isEmpty() && text.chars().allMatch(c -> isDigit(c, radix));
+            throw new Refusal(
+                    DataErrors.GC_NUMBER_STORED,
+                    GoQuote.of(text),
+                    digits ? "value out of range" : "invalid syntax");
+        }
+    }
+
+    private static boolean isDigit(int c, int radix) {
+        return Character.digit(c, radix) >= 0;
+    }
+
+    private static Map<?, ?> fields(KeyValue pair) {
+        if (JsonTree.parse(pair.value()) instanceof Map<?, ?> fields) {
+            return fields;
+        }
+        throw new IllegalArgumentException("not a JSON object");
+    }
+
+    private static long timestamp(Map<?, ?> fields, String name) {
+        Object value = fields.get(name);
+        if (value instanceof Long || value instanceof BigInteger) {
+            BigInteger number = new BigInteger(value.toString());
+            if (number.signum() >= 0 && number.bitLength() <= Long.SIZE) {
+                return number.longValue();
+            }
+        }
+        throw new IllegalArgumentException(name + " is not a timestamp");
+    }
+
+    private static long expiry(Map<?, ?> fields, String name) {
+        Object value = fields.get(name);
+        if (value == null || value instanceof Long) {
+            return value instanceof Long seconds && seconds > 0 ? seconds : Barrier.NEVER;
+        }
+        throw new IllegalArgumentException(name + " is not a unix time");
+    }
+
+    /** What has to be written when {@code before} becomes {@code after}. */
+    List<Op> writes(GcScope scope, GcState before, GcState after) {
+        List<Op> writes = new ArrayList<>();
+        if (before.txnSafePoint() != after.txnSafePoint()) {
+            writes.add(put(txnSafePoint(scope), Long.toUnsignedString(after.txnSafePoint())));
+        }
+        if (before.gcSafePoint() != after.gcSafePoint()) {
+            writes.add(Op.Put.of(gcSafePoint(scope), gcSafePoint(scope, after.gcSafePoint())));
+        }
+        changed(
+                writes,
+                barriers(scope),
+                before.barriers(),
+                after.barriers(),
+                barrier -> barrier(scope, barrier));
+        changed(
+                writes,
+                globalBarriers(),
+                before.globalBarriers(),
+                after.globalBarriers(),
+                GcRecords::globalBarrier);
+        return writes;
+    }
+
+    private static void changed(
+            List<Op> writes,
+            Bytes prefix,
+            Map<Bytes, Barrier> before,
+            Map<Bytes, Barrier> after,
+            Function<Barrier, Bytes> encoder) {
+        for (Bytes id : before.keySet()) {
+            if (!after.containsKey(id)) {
+                writes.add(Op.Delete.of(prefix.concat(id)));
+            }
+        }
+        after.forEach(
+                (id, barrier) -> {
+                    if (!Objects.equals(before.get(id), barrier)) {
+                        writes.add(Op.Put.of(prefix.concat(id), encoder.apply(barrier)));
+                    }
+                });
+    }
+
+    static Op.Put put(Bytes key, String value) {
+        return Op.Put.of(key, Bytes.utf8(value));
+    }
+
+    private static Bytes gcSafePoint(GcScope scope, long ts) {
+        if (scope.shared()) {
+            return Bytes.utf8(Long.toHexString(ts));
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("keyspace_id", scope.keyspaceId());
+        fields.put("safe_point", unsigned(ts));
+        return JsonTree.encode(fields);
+    }
+
+    private static Bytes barrier(GcScope scope, Barrier barrier) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("service_id", BarrierIds.display(barrier.id()));
+        fields.put("expired_at", barrier.expirySeconds());
+        fields.put("safe_point", unsigned(barrier.ts()));
+        if (!scope.shared()) {
+            fields.put("keyspace_id", scope.keyspaceId());
+        }
+        return JsonTree.encode(fields);
+    }
+
+    private static Bytes globalBarrier(Barrier barrier) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("barrier_id", BarrierIds.display(barrier.id()));
+        fields.put("barrier_ts", unsigned(barrier.ts()));
+        fields.put(
+                "expiration_time",
+                barrier.expirySeconds() == Barrier.NEVER ? 0L : barrier.expirySeconds());
+        return JsonTree.encode(fields);
+    }
+
+    private static Number unsigned(long value) {
+        return value >= 0 ? (Number) value : new BigInteger(Long.toUnsignedString(value));
+    }
+}

@@ -1,0 +1,149 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.pdtoolkit.cluster.record.SerialQueue;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.StoreSnapshot;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+
+/**
+ * Reads and changes GC state. Changes run one at a time from a bounded queue; the revision key
+ * ensures that no other member wrote between a change's read and its write.
+ *
+ * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with what a
+ * decision throws.
+ */
+final class GcStore {
+    static final int WAITING_MAX = 4_096;
+
+    /** A transaction holds at most 128 operations, counted along one path through its nesting. */
+    private static final int GROUP_OPS = 64;
+
+    /** Keeps a batch of deletions at the longest ids near 1 MiB. */
+    private static final int PURGE_OPS = 4 * GROUP_OPS;
+
+    private final PdKv kv;
+    private final Executor reader;
+    private final UnreadableKeys unreadable;
+    private final GcRecords records;
+    private final SerialQueue changes = new SerialQueue(WAITING_MAX);
+
+    /** The GC state of all scopes at one revision. */
+    record View(GcRecords records, StoreSnapshot store) {
+        GcState state(GcScope scope, BarrierSelection selection) {
+            return records.state(scope, selection, store);
+        }
+
+        long txnSafePoint(GcScope scope) {
+            return records.readTxnSafePoint(scope, store);
+        }
+    }
+
+    /**
+     * @param reader runs reads and decisions, which may be too long for the apply thread
+     */
+    GcStore(PdKv kv, Executor reader, UnreadableKeys unreadable) {
+        this.kv = kv;
+        this.reader = reader;
+        this.unreadable = unreadable;
+        this.records = new GcRecords(kv, unreadable);
+    }
+
+    /** Runs a query on a linearizable view. */
+    <T> CompletableFuture<T> read(Function<View, T> query) {
+        return kv.read(Op.Range.of(records.revision()))
+                .thenApply(found -> new StoreSnapshot(kv::read, found.revision()))
+                .thenApplyAsync(store -> query.apply(new View(records, store)), this::execute);
+    }
+
+    private void execute(Runnable task) {
+        try {
+            reader.execute(task);
+        } catch (RejectedExecutionException full) {
+            throw SerialQueue.busy();
+        }
+    }
+
+    /** Reads the selected state of a scope, decides, and writes the difference. */
+    <T> CompletableFuture<T> change(
+            GcScope scope,
+            BarrierSelection selection,
+            BiFunction<GcState, View, GcChange<T>> decision) {
+        Function<View, CompletableFuture<T>> apply =
+                view -> {
+                    GcState before = view.state(scope, selection);
+                    GcChange<T> change = decision.apply(before, view);
+                    KeyValue revision = view.store().get(records.revision());
+                    return write(revision, records.writes(scope, before, change.next()))
+                            .thenApply(written -> change.answer());
+                };
+        return changes.submit(() -> read(apply).thenCompose(written -> written));
+    }
+
+    /**
+     * Only expired barriers are deleted in bulk. They protect nothing, so they are purged in
+     * batches before the transaction that moves the safe point.
+     */
+    private CompletableFuture<Void> write(KeyValue revision, List<Op> writes) {
+        CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+        if (writes.isEmpty()) {
+            return written;
+        }
+        List<Op> last = new ArrayList<>(writes);
+        if (writes.size() > GROUP_OPS) {
+            List<Op> deletes = writes.stream().filter(Op.Delete.class::isInstance).toList();
+            for (List<Op> batch : batches(deletes, PURGE_OPS)) {
+                written = written.thenCompose(done -> commit(revision, batch));
+            }
+            last.removeIf(Op.Delete.class::isInstance);
+        }
+        last.add(GcRecords.put(records.revision(), Long.toString(counter(revision) + 1)));
+        return written.thenCompose(done -> commit(revision, last));
+    }
+
+    private static List<List<Op>> batches(List<Op> ops, int size) {
+        List<List<Op>> batches = new ArrayList<>();
+        for (int from = 0; from < ops.size(); from += size) {
+            batches.add(ops.subList(from, Math.min(from + size, ops.size())));
+        }
+        return batches;
+    }
+
+    /** Conflicts are detected by the key's mod revision, so an unreadable counter may restart. */
+    private static long counter(KeyValue revision) {
+        try {
+            return revision == null ? 0 : Long.parseLong(revision.value().toUtf8());
+        } catch (NumberFormatException e) {
+            return revision.version();
+        }
+    }
+
+    private CompletableFuture<Void> commit(KeyValue revision, List<Op> writes) {
+        Compare unchanged =
+                Compare.modRevision(
+                        records.revision(), revision == null ? 0 : revision.modRevision());
+        List<Op> groups = new ArrayList<>();
+        batches(writes, GROUP_OPS).forEach(group -> groups.add(Op.Txn.when(List.of(), group)));
+        return kv.write(Op.Txn.when(List.of(unchanged), groups))
+                .thenAccept(
+                        result -> {
+                            if (!result.succeeded()) {
+                                throw new PlacementException(
+                                        PlacementError.TXN_CONFLICT,
+                                        "someone else changed the state of garbage collection");
+                            }
+                            writes.forEach(unreadable::written);
+                        });
+    }
+}

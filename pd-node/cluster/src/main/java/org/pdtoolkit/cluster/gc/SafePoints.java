@@ -1,0 +1,302 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.GoQuote;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * The safe points and barriers of the whole cluster.
+ *
+ * <p>A keyspace is named by its id; {@link GcScope#NO_KEYSPACE}, or any number that cannot be an
+ * id, stands for what all keyspaces share that do not manage their own garbage collection.
+ * Timestamps are unsigned.
+ *
+ * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future, as do failures of
+ * placement.
+ */
+public final class SafePoints {
+    private final GcStore store;
+    private final KeyspaceDirectory keyspaces;
+    private final LongSupplier wallMillis;
+
+    /**
+     * What is known of a keyspace, or of what all others share.
+     *
+     * @param ownGc whether the keyspace manages its own garbage collection
+     */
+    public record Scoped(long keyspaceId, boolean ownGc, GcState state) {}
+
+    /** Creates an instance that reads on the thread that completes the store's calls. */
+    public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, LongSupplier wallMillis) {
+        this(kv, keyspaces, wallMillis, Runnable::run, new UnreadableKeys());
+    }
+
+    /**
+     * @param wallMillis unix time, by which barriers expire
+     * @param reader runs reads, whose cost grows with the number of barriers and keyspaces
+     * @param unreadable receives the barriers that cannot be parsed
+     */
+    public SafePoints(
+            PdKv kv,
+            KeyspaceDirectory keyspaces,
+            LongSupplier wallMillis,
+            Executor reader,
+            UnreadableKeys unreadable) {
+        this.store = new GcStore(kv, reader, unreadable);
+        this.keyspaces = keyspaces;
+        this.wallMillis = wallMillis;
+    }
+
+    /** The time that barriers are measured by. */
+    public long nowMillis() {
+        return wallMillis.getAsLong();
+    }
+
+    /**
+     * The scope in which a keyspace's reads are protected: its own, or the shared one.
+     *
+     * @throws Refusal there is no such keyspace
+     */
+    GcScope scope(long keyspaceId) {
+        if (keyspaceId < 0 || keyspaceId > KeyspaceDirectory.ID_MAX) {
+            return GcScope.SHARED;
+        }
+        KeyspaceMeta keyspace = keyspace(keyspaceId);
+        return scope(keyspace);
+    }
+
+    /**
+     * The scope whose garbage collection is driven through this keyspace.
+     *
+     * @throws Refusal there is no such keyspace, or it does not manage its own
+     */
+    private GcScope drivenScope(long keyspaceId) {
+        GcScope scope = scope(keyspaceId);
+        if (scope.shared() && keyspaceId >= 0 && keyspaceId <= KeyspaceDirectory.ID_MAX) {
+            throw new Refusal(
+                    DataErrors.GC_OF_KEYSPACE_UNIFIED,
+                    keyspace(keyspaceId).getName(),
+                    Long.toString(keyspaceId));
+        }
+        return scope;
+    }
+
+    private KeyspaceMeta keyspace(long id) {
+        return keyspaces.get(id).orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
+    }
+
+    private static GcScope scope(KeyspaceMeta keyspace) {
+        return KeyspaceDirectory.managesOwnGc(keyspace)
+                ? new GcScope(keyspace.getId(), keyspace.getName())
+                : GcScope.SHARED;
+    }
+
+    public CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(long keyspaceId, long target) {
+        return advanceTxnSafePoint(drivenScope(keyspaceId), target);
+    }
+
+    CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(GcScope scope, long target) {
+        return change(
+                scope,
+                BarrierSelection.BLOCKERS,
+                s -> GcRules.advanceTxnSafePoint(s, target, nowMillis()));
+    }
+
+    public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
+        return change(
+                drivenScope(keyspaceId),
+                BarrierSelection.NONE,
+                s -> GcRules.advanceGcSafePoint(s, target));
+    }
+
+    /** For old clients, see {@link GcRules#raiseGcSafePoint}. */
+    public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
+        return change(
+                drivenScope(keyspaceId),
+                BarrierSelection.NONE,
+                s -> GcRules.raiseGcSafePoint(s, target));
+    }
+
+    /** The GC safe point of a scope that is driven through this keyspace. */
+    public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
+        GcScope scope = drivenScope(keyspaceId);
+        return store.read(view -> view.state(scope, BarrierSelection.NONE).gcSafePoint());
+    }
+
+    public CompletableFuture<Barrier> setBarrier(
+            long keyspaceId, Bytes id, long ts, long ttlSeconds) {
+        // PD looks at it even before the keyspace.
+        decided(
+                () -> {
+                    GcRules.requireLifetime(ttlSeconds);
+                    return null;
+                });
+        return change(
+                scope(keyspaceId),
+                BarrierSelection.scoped(id),
+                s -> GcRules.setBarrier(s, id, ts, ttlSeconds, nowMillis()));
+    }
+
+    /** The future has the barrier that was there. */
+    public CompletableFuture<Optional<Barrier>> deleteBarrier(long keyspaceId, Bytes id) {
+        return change(
+                scope(keyspaceId), BarrierSelection.scoped(id), s -> GcRules.deleteBarrier(s, id));
+    }
+
+    /**
+     * Deletes a shared barrier for an operator, who may give the id or its {@linkplain
+     * BarrierIds#display displayed form}.
+     */
+    public CompletableFuture<Optional<Barrier>> removeService(Bytes name) {
+        return change(
+                GcScope.SHARED,
+                BarrierSelection.SCOPED,
+                s -> GcRules.removeService(s, idOf(name, s)));
+    }
+
+    private static Bytes idOf(Bytes name, GcState state) {
+        if (state.barriers().containsKey(name)) {
+            return name;
+        }
+        return state.barriers().keySet().stream()
+                .filter(id -> Bytes.utf8(BarrierIds.display(id)).equals(name))
+                .findFirst()
+                .orElse(name);
+    }
+
+    public CompletableFuture<Barrier> setGlobalBarrier(Bytes id, long ts, long ttlSeconds) {
+        return store.change(
+                GcScope.SHARED,
+                BarrierSelection.global(id),
+                (s, view) -> {
+                    GcRules.OwnedTxnSafePoint newest = newestTxnSafePoint(view);
+                    return decided(
+                            () ->
+                                    GcRules.setGlobalBarrier(
+                                            s, id, ts, ttlSeconds, nowMillis(), newest));
+                });
+    }
+
+    /** The future has the barrier that was there. */
+    public CompletableFuture<Optional<Barrier>> deleteGlobalBarrier(Bytes id) {
+        return change(
+                GcScope.SHARED,
+                BarrierSelection.global(id),
+                s -> GcRules.deleteGlobalBarrier(s, id));
+    }
+
+    /** The largest transaction safe point of all scopes. */
+    CompletableFuture<GcRules.OwnedTxnSafePoint> newestTxnSafePoint() {
+        return store.read(this::newestTxnSafePoint);
+    }
+
+    /** A keyspace whose record is unreadable may have its own safe point, so it is included. */
+    private GcRules.OwnedTxnSafePoint newestTxnSafePoint(GcStore.View view) {
+        List<GcScope> scopes = new ArrayList<>();
+        enabled().stream()
+                .filter(KeyspaceDirectory::managesOwnGc)
+                .forEach(keyspace -> scopes.add(scope(keyspace)));
+        keyspaces.unreadableIds().forEach(id -> scopes.add(new GcScope(id, "")));
+        GcScope owner = GcScope.SHARED;
+        long newest = view.txnSafePoint(owner);
+        for (GcScope scope : scopes) {
+            long ts = view.txnSafePoint(scope);
+            if (Long.compareUnsigned(ts, newest) > 0) {
+                newest = ts;
+                owner = scope;
+            }
+        }
+        return new GcRules.OwnedTxnSafePoint(
+                newest,
+                owner.shared()
+                        ? owner.name()
+                        : "{ name: %s, id: %d }"
+                                .formatted(GoQuote.of(owner.name()), owner.keyspaceId()));
+    }
+
+    private List<KeyspaceMeta> enabled() {
+        return keyspaces.all().stream()
+                .filter(keyspace -> keyspace.getState() == KeyspaceState.ENABLED)
+                .toList();
+    }
+
+    /**
+     * State of the scope that protects a keyspace's reads.
+     *
+     * @param barriers whether barriers are wanted; without them it costs less
+     */
+    public CompletableFuture<Scoped> state(long keyspaceId, boolean barriers) {
+        GcScope scope = scope(keyspaceId);
+        return store.read(view -> state(view, scope, barriers));
+    }
+
+    private static Scoped state(GcStore.View view, GcScope scope, boolean barriers) {
+        return scoped(
+                view, scope, barriers ? BarrierSelection.SCOPED_AND_GLOBAL : BarrierSelection.NONE);
+    }
+
+    private static Scoped scoped(GcStore.View view, GcScope scope, BarrierSelection selection) {
+        return new Scoped(scope.keyspaceId(), !scope.shared(), view.state(scope, selection));
+    }
+
+    /**
+     * Returns the shared state, which alone has the global barriers, then all enabled keyspaces.
+     * Those that do not manage their own garbage collection have an empty state.
+     */
+    public CompletableFuture<List<Scoped>> states(boolean barriers) {
+        BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;
+        GcState empty = GcState.ofSafePoints(0, 0);
+        return store.read(
+                view -> {
+                    List<Scoped> states = new ArrayList<>();
+                    states.add(state(view, GcScope.SHARED, barriers));
+                    for (KeyspaceMeta keyspace : enabled()) {
+                        states.add(
+                                KeyspaceDirectory.managesOwnGc(keyspace)
+                                        ? scoped(view, scope(keyspace), own)
+                                        : new Scoped(keyspace.getId(), false, empty));
+                    }
+                    return states;
+                });
+    }
+
+    private <T> CompletableFuture<T> change(
+            GcScope scope, BarrierSelection selection, Function<GcState, GcChange<T>> decision) {
+        return store.change(
+                scope, selection, (state, view) -> decided(() -> decision.apply(state)));
+    }
+
+    private static <T> T decided(Supplier<T> decision) {
+        try {
+            return decision.get();
+        } catch (GcRefused refused) {
+            throw new Refusal(row(refused.reason()), refused.arguments().toArray());
+        }
+    }
+
+    private static DataErrors row(GcRefused.Reason reason) {
+        return switch (reason) {
+            case TXN_SAFE_POINT_DECREASES -> DataErrors.TXN_SAFE_POINT_DECREASES;
+            case GC_SAFE_POINT_DECREASES -> DataErrors.GC_SAFE_POINT_DECREASES;
+            case GC_SAFE_POINT_BEYOND_TXN -> DataErrors.GC_SAFE_POINT_BEYOND_TXN;
+            case BARRIER_TOO_LATE -> DataErrors.GC_BARRIER_TOO_LATE;
+            case GLOBAL_BARRIER_TOO_LATE -> DataErrors.GLOBAL_GC_BARRIER_TOO_LATE;
+            case BARRIER_ID_RESERVED -> DataErrors.GC_BARRIER_ID_RESERVED;
+            case ARGUMENT -> DataErrors.INVALID_ARGUMENT;
+        };
+    }
+}

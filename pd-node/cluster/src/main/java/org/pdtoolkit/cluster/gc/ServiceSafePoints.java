@@ -1,0 +1,95 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * What clients did before there were barriers: every service, the collector included, kept a safe
+ * point, and the smallest of them counted. The collector's is the transaction safe point now, all
+ * others are barriers.
+ *
+ * <p>Source: {@code CompatibleUpdateServiceGCSafePoint} in PD's {@code pkg/gc/gc_state_manager.go}.
+ */
+public final class ServiceSafePoints {
+    /** Backups protect the whole cluster. */
+    private static final Bytes BACKUP = Bytes.utf8("native_br");
+
+    private static final Bytes SESSION = Bytes.utf8("tidb_min_start_ts_");
+
+    private final SafePoints safePoints;
+
+    /**
+     * The smallest safe point as old clients understand it.
+     *
+     * @param service whose it is
+     */
+    public record Smallest(Bytes service, long ts) {}
+
+    public ServiceSafePoints(SafePoints safePoints) {
+        this.safePoints = safePoints;
+    }
+
+    /**
+     * Sets a service's safe point, or deletes it when {@code ttlSeconds} is not positive. A value
+     * that is too old changes nothing; the caller finds out by the answer.
+     */
+    public CompletableFuture<Smallest> update(
+            long keyspaceId, Bytes service, long ts, long ttlSeconds) {
+        GcScope scope = safePoints.scope(keyspaceId);
+        if (service.equals(GcRules.COLLECTOR)) {
+            return advance(scope, ts, ttlSeconds);
+        }
+        if (service.equals(BACKUP) && scope.shared()) {
+            return updated(
+                            ttlSeconds > 0
+                                    ? safePoints.setGlobalBarrier(service, ts, ttlSeconds)
+                                    : safePoints.deleteGlobalBarrier(service))
+                    .thenCompose(done -> safePoints.newestTxnSafePoint())
+                    .thenApply(newest -> new Smallest(GcRules.COLLECTOR, newest.ts()));
+        }
+        return updated(
+                        ttlSeconds > 0
+                                ? safePoints.setBarrier(keyspaceId, service, ts, ttlSeconds)
+                                : safePoints.deleteBarrier(keyspaceId, service))
+                .thenCompose(done -> safePoints.state(keyspaceId, false))
+                .thenApply(now -> new Smallest(GcRules.COLLECTOR, now.state().txnSafePoint()));
+    }
+
+    private CompletableFuture<Smallest> advance(GcScope scope, long ts, long ttlSeconds) {
+        if (ttlSeconds != Barrier.NEVER) {
+            throw new Refusal(DataErrors.GC_COLLECTOR_TTL);
+        }
+        return safePoints
+                .advanceTxnSafePoint(scope, ts)
+                .thenApply(
+                        advance ->
+                                advance.reached() == ts
+                                        ? new Smallest(GcRules.COLLECTOR, ts)
+                                        : new Smallest(
+                                                service(advance.blocker()), advance.reached()));
+    }
+
+    private static Bytes service(Optional<Blocker> blocker) {
+        return blocker.map(b -> b.kind() == Blocker.Kind.SESSION ? SESSION.concat(b.id()) : b.id())
+                .orElseThrow();
+    }
+
+    private static CompletableFuture<?> updated(CompletableFuture<?> update) {
+        return update.<Object>thenApply(done -> done)
+                .exceptionallyCompose(
+                        failure ->
+                                KvException.unwrapped(failure) instanceof Refusal refused
+                                                && tooLate(refused)
+                                        ? CompletableFuture.completedFuture("too late")
+                                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean tooLate(Refusal refused) {
+        return refused.row() == DataErrors.GC_BARRIER_TOO_LATE
+                || refused.row() == DataErrors.GLOBAL_GC_BARRIER_TOO_LATE;
+    }
+}

@@ -1,0 +1,100 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Which keys belong to a keyspace. They begin with the kind of client and the id, encoded as all
+ * keys are: eight bytes, and one that says how many of them are meant.
+ *
+ * <p>Source: {@code MakeRegionBound} in PD's {@code pkg/keyspace/util.go}.
+ */
+final class KeyspaceBounds {
+    /** Keys of transactional clients, and of raw ones. */
+    enum Kind {
+        TXN('x'),
+        RAW('r');
+
+        private final char prefix;
+
+        Kind(char prefix) {
+            this.prefix = prefix;
+        }
+
+        /** As keyspaces and settings name it. */
+        static Kind named(String name) {
+            return "raw".equals(name) ? RAW : TXN;
+        }
+
+        String text() {
+            return this == RAW ? "raw" : "txn";
+        }
+    }
+
+    /** Says that the first four of eight bytes count. */
+    private static final byte FOUR_OF_EIGHT = (byte) 0xfb;
+
+    private static final String RULE = "keyspaces/";
+
+    private KeyspaceBounds() {}
+
+    static KeySpan of(long id, Kind kind) {
+        return new KeySpan(bound(id, kind), bound(id + 1, kind));
+    }
+
+    private static Bytes bound(long id, Kind kind) {
+        boolean beyond = id > KeyspaceDirectory.ID_MAX;
+        long shown = beyond ? 0 : id;
+        int prefix = beyond ? kind.prefix + 1 : kind.prefix;
+        return Bytes.wrap(
+                new byte[] {
+                    (byte) prefix,
+                    (byte) (shown >> 16),
+                    (byte) (shown >> 8),
+                    (byte) shown,
+                    0,
+                    0,
+                    0,
+                    0,
+                    FOUR_OF_EIGHT
+                });
+    }
+
+    /** Whether regions begin at both ends, so that none holds keys of others too. */
+    static boolean cut(RegionReads regions, KeySpan span) {
+        return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
+    }
+
+    private static boolean beginsAt(RegionReads regions, Bytes key) {
+        Region region = regions.at(key);
+        return region != null && region.startKey().equals(key);
+    }
+
+    /** Path of the label rule at whose ends regions are split. */
+    static String rulePath(long id) {
+        return "region_label/" + RULE + id;
+    }
+
+    static Bytes rule(long id, Kind kind) {
+        KeySpan span = of(id, kind);
+        Map<String, Object> range = new LinkedHashMap<>();
+        range.put("start_key", span.start().toHex());
+        range.put("end_key", span.end().toHex());
+        Map<String, Object> label = new LinkedHashMap<>();
+        label.put("key", "id");
+        label.put("value", Long.toString(id));
+        Map<String, Object> rule = new LinkedHashMap<>();
+        rule.put("id", RULE + id);
+        rule.put("index", 0);
+        rule.put("labels", List.of(label));
+        rule.put("rule_type", "key-range");
+        rule.put("data", List.of(range));
+        return JsonTree.encode(rule);
+    }
+}

@@ -1,0 +1,125 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+
+/**
+ * The keyspaces as they are stored. None are known before the cluster is bootstrapped.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class KeyspaceDirectory {
+    /** The largest id: the encoding of keys leaves three bytes for it. */
+    public static final long ID_MAX = 0xffffff;
+
+    /** Where keyspacepb.KeyspaceMeta stands by id, below PD's own keys. */
+    public static final String METAS = "keyspaces/meta/";
+
+    /**
+     * Setting of a keyspace: which of its keys regions are split by, {@code txn} or {@code raw}.
+     */
+    static final String BOUND_TYPE = "region_bound_type";
+
+    /** Setting of a keyspace: {@link #KEYSPACE_LEVEL_GC} gives it its own safe points. */
+    public static final String GC_MODE = "gc_management_type";
+
+    public static final String KEYSPACE_LEVEL_GC = "keyspace_level";
+
+    private final Supplier<Records> records;
+
+    /**
+     * @param records of the cluster that runs here
+     */
+    public KeyspaceDirectory(Supplier<Records> records) {
+        this.records = records;
+    }
+
+    public static boolean managesOwnGc(KeyspaceMeta keyspace) {
+        return KEYSPACE_LEVEL_GC.equals(keyspace.getConfigMap().get(GC_MODE));
+    }
+
+    /**
+     * @throws Refusal the keyspace's record cannot be parsed
+     */
+    public Optional<KeyspaceMeta> get(long id) {
+        Records now = records.get();
+        return parsed(now, KeyspaceRecords.meta(id), KeyspaceRecords::parseMeta)
+                .map(keyspace -> MetaServiceGroups.shown(now, List.of(keyspace)).get(0));
+    }
+
+    /**
+     * @throws Refusal one of the keyspace's records cannot be parsed
+     */
+    public Optional<KeyspaceMeta> named(String name) {
+        return parsed(
+                        records.get(),
+                        KeyspaceRecords.IDS + name,
+                        (path, id) -> KeyspaceRecords.parseId(id))
+                .flatMap(this::get)
+                .filter(keyspace -> keyspace.getName().equals(name));
+    }
+
+    private static <T> Optional<T> parsed(
+            Records records, String path, BiFunction<String, Bytes, T> parser) {
+        try {
+            return Optional.ofNullable(records.get(path)).map(value -> parser.apply(path, value));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(DataErrors.KEYSPACE_UNREADABLE, path, e.getMessage());
+        }
+    }
+
+    /** Returns the ids of the keyspaces that lists omit because their records cannot be parsed. */
+    public List<Long> unreadableIds() {
+        return records.get().under(METAS).entrySet().stream()
+                .filter(record -> readable(record.getKey(), record.getValue()).isEmpty())
+                .map(record -> record.getKey().substring(METAS.length()))
+                .filter(id -> id.matches("\\d{8}"))
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    /** The keys of a keyspace: those of raw clients, and those of transactions. */
+    public static List<KeySpan> spans(long id) {
+        return List.of(
+                KeyspaceBounds.of(id, KeyspaceBounds.Kind.RAW),
+                KeyspaceBounds.of(id, KeyspaceBounds.Kind.TXN));
+    }
+
+    /** By id. */
+    public List<KeyspaceMeta> all() {
+        return from(0, 0);
+    }
+
+    /**
+     * Some, by id.
+     *
+     * @param from first id
+     * @param limit 0 for all
+     */
+    public List<KeyspaceMeta> from(long from, int limit) {
+        Records now = records.get();
+        return MetaServiceGroups.shown(
+                now,
+                now.under(METAS).tailMap(KeyspaceRecords.meta(from)).entrySet().stream()
+                        .flatMap(record -> readable(record.getKey(), record.getValue()).stream())
+                        .limit(limit == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(limit))
+                        .toList());
+    }
+
+    /** Parses a record below {@link #METAS}; empty if it is unreadable. */
+    public static Optional<KeyspaceMeta> readable(String path, Bytes record) {
+        try {
+            return Optional.of(KeyspaceRecords.parseMeta(path, record));
+        } catch (IllegalArgumentException reportedByKeyspaceRecords) {
+            return Optional.empty();
+        }
+    }
+}

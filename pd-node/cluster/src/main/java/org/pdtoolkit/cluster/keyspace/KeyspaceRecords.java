@@ -1,0 +1,173 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/** Where keyspaces are stored. They are read from the records; nothing is scheduled by them. */
+public final class KeyspaceRecords implements RecordReader {
+    /** Prefix of ids, in decimal, by name. */
+    static final String IDS = "keyspaces/id/";
+
+    /** u64: the last id that was given out. */
+    static final String LAST_ID = "keyspaces/alloc_id";
+
+    private static final int ID_DIGITS = 8;
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private final LongSupplier wallMillis;
+
+    /**
+     * @param wallMillis unix time
+     */
+    public KeyspaceRecords(LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
+    }
+
+    /** Returns the next id that no keyspace has; ids chosen by clients are skipped. */
+    static long nextId(Records records) {
+        Bytes last = records.get(LAST_ID);
+        long id = last == null || !isId(last) ? 1 : last.toLong() + 1;
+        while (records.get(meta(id)) != null) {
+            id++;
+        }
+        return id;
+    }
+
+    private static boolean isId(Bytes last) {
+        return last.size() == Long.BYTES
+                && Long.compareUnsigned(last.toLong(), KeyspaceDirectory.ID_MAX) <= 0;
+    }
+
+    /**
+     * @throws IllegalArgumentException the value is not the keyspace that the path names
+     */
+    static KeyspaceMeta parseMeta(String path, Bytes value) {
+        KeyspaceMeta keyspace;
+        try {
+            keyspace = KeyspaceMeta.parseFrom(value.asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a KeyspaceMeta message: " + e.getMessage(), e);
+        }
+        if (!path.equals(meta(Integer.toUnsignedLong(keyspace.getId())))
+                || keyspace.getName().isEmpty()
+                || keyspace.getState() == KeyspaceState.UNRECOGNIZED) {
+            throw new IllegalArgumentException(
+                    "the keyspace has a wrong id, no name or an unknown state");
+        }
+        return keyspace;
+    }
+
+    /**
+     * @throws IllegalArgumentException the value is not a decimal number
+     */
+    static long parseId(Bytes value) {
+        return Integer.toUnsignedLong(Integer.parseUnsignedInt(value.toUtf8()));
+    }
+
+    static String meta(long id) {
+        String digits = Long.toString(id);
+        return KeyspaceDirectory.METAS
+                + "0".repeat(Math.max(0, ID_DIGITS - digits.length()))
+                + digits;
+    }
+
+    /** All that is stored of one keyspace, its label rule included. */
+    private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
+        long id = keyspace.getId();
+        return Map.of(
+                meta(id),
+                Bytes.wrap(keyspace.toByteArray()),
+                IDS + keyspace.getName(),
+                Bytes.utf8(Long.toString(id)),
+                KeyspaceBounds.rulePath(id),
+                KeyspaceBounds.rule(id, kind));
+    }
+
+    /** Adds the writes that create a keyspace, and returns it as clients see it. */
+    static KeyspaceMeta create(KeyspaceMeta created, Records records, Change.Writes writes) {
+        MetaServiceGroups groups = MetaServiceGroups.of(records);
+        KeyspaceMeta keyspace = groups.assigned(created, writes);
+        stored(keyspace, KeyspaceSettings.of(records).kind()).forEach(writes::put);
+        return groups.shown(keyspace);
+    }
+
+    /** Returns the default keyspace and those of {@code keyspace.pre-alloc}, if absent. */
+    @Override
+    public Map<String, Bytes> missing(Records records) {
+        KeyspaceSettings settings = KeyspaceSettings.of(records);
+        Map<String, Bytes> missing = new HashMap<>();
+        if (records.get(meta(KeyspaceRules.DEFAULT_ID)) == null) {
+            Map<String, String> config =
+                    Map.of(KeyspaceDirectory.BOUND_TYPE, settings.kind().text());
+            missing.putAll(
+                    stored(
+                            enabled(KeyspaceRules.DEFAULT_ID, KeyspaceRules.DEFAULT_NAME, config),
+                            settings.kind()));
+        }
+        Records now = records;
+        for (String name : settings.preAlloc()) {
+            long id = nextId(now);
+            if (KeyspaceRules.isLegalName(name)
+                    && now.get(IDS + name) == null
+                    && id <= KeyspaceDirectory.ID_MAX) {
+                Change.Writes writes = new Change.Writes().put(LAST_ID, Bytes.ofLong(id));
+                create(enabled(id, name, Map.of()), now, writes);
+                Map<String, Optional<Bytes>> written = writes.answer(name).writes();
+                written.forEach((path, value) -> missing.put(path, value.orElseThrow()));
+                now = now.with(written);
+            }
+        }
+        return missing;
+    }
+
+    private KeyspaceMeta enabled(long id, String name, Map<String, String> config) {
+        return KeyspaceRules.created(
+                id,
+                name,
+                KeyspaceState.ENABLED,
+                config,
+                wallMillis.getAsLong() / MILLIS_PER_SECOND);
+    }
+
+    @Override
+    public List<String> paths() {
+        return List.of(KeyspaceDirectory.METAS, IDS, LAST_ID, MetaServiceGroups.STATUSES);
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(KeyspaceDirectory.METAS)) {
+            parseMeta(path, value);
+        } else if (path.startsWith(IDS)) {
+            parseId(value);
+        } else if (path.startsWith(MetaServiceGroups.STATUSES)) {
+            MetaServiceGroups.parseStatus(value);
+        } else if (!isId(value)) {
+            throw new IllegalArgumentException("not a keyspace id in 8 bytes");
+        }
+    }
+
+    /** Only reports unreadable records; {@link KeyspaceDirectory} parses them on demand. */
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        for (String path : changed) {
+            try {
+                Optional.ofNullable(records.get(path)).ifPresent(value -> validate(path, value));
+            } catch (IllegalArgumentException e) {
+                into.cluster().failures().invalidRecord(path, e.getMessage());
+            }
+        }
+    }
+}

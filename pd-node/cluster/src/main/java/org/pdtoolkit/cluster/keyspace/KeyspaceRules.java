@@ -1,0 +1,164 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * What may become of a keyspace. Pure: a keyspace and a wish go in, the changed keyspace or a
+ * {@link Refusal} comes out.
+ */
+final class KeyspaceRules {
+    static final String DEFAULT_NAME = "DEFAULT";
+    static final long DEFAULT_ID = 0;
+
+    private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
+
+    /** The default of {@code max-request-bytes}: a keyspace must fit into one gRPC response. */
+    private static final int BYTES_MAX = 1_536 << 10;
+
+    /** Set by PD itself; who creates a keyspace cannot. */
+    private static final Set<String> RESERVED_SETTINGS =
+            Set.of(MetaServiceGroups.GROUP, MetaServiceGroups.ADDRESSES, "tso_keyspace_group_id");
+
+    private KeyspaceRules() {}
+
+    static boolean isLegalName(String name) {
+        return NAME.matcher(name).matches() && !name.equals(DEFAULT_NAME);
+    }
+
+    static void checkName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new Refusal(DataErrors.KEYSPACE_NAME, name);
+        }
+        if (name.equals(DEFAULT_NAME)) {
+            throw new Refusal(DataErrors.KEYSPACE_NAME_PROTECTED, name);
+        }
+    }
+
+    static void checkId(long id) {
+        if (id > KeyspaceDirectory.ID_MAX) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_ID,
+                    Long.toString(id),
+                    Long.toString(KeyspaceDirectory.ID_MAX));
+        }
+        if (id == DEFAULT_ID) {
+            throw new Refusal(DataErrors.KEYSPACE_ID_PROTECTED, Long.toString(id));
+        }
+    }
+
+    static KeyspaceMeta created(
+            long id,
+            String name,
+            KeyspaceState state,
+            Map<String, String> settings,
+            long unixSeconds) {
+        Map<String, String> kept = new TreeMap<>(settings);
+        kept.keySet().removeAll(RESERVED_SETTINGS);
+        return sizeChecked(
+                KeyspaceMeta.newBuilder()
+                        .setId((int) id)
+                        .setName(name)
+                        .setState(state)
+                        .setCreatedAt(unixSeconds)
+                        .setStateChangedAt(unixSeconds)
+                        .putAllConfig(kept)
+                        .build());
+    }
+
+    /** The keyspace in another state; the same one when it is in that state already. */
+    static KeyspaceMeta moved(KeyspaceMeta keyspace, int to, long unixSeconds) {
+        KeyspaceState from = keyspace.getState();
+        if (from.getNumber() == to) {
+            return keyspace;
+        }
+        KeyspaceState wanted = KeyspaceState.forNumber(to);
+        if (wanted == null || !follows(from, wanted)) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_STATE,
+                    from.name(),
+                    wanted == null ? Integer.toString(to) : wanted.name());
+        }
+        return keyspace.toBuilder().setState(wanted).setStateChangedAt(unixSeconds).build();
+    }
+
+    private static boolean follows(KeyspaceState from, KeyspaceState to) {
+        return switch (from) {
+            case ENABLED -> to == KeyspaceState.DISABLED;
+            case DISABLED -> to == KeyspaceState.ENABLED || to == KeyspaceState.ARCHIVED;
+            case ARCHIVED -> to == KeyspaceState.TOMBSTONE;
+            case TOMBSTONE, UNRECOGNIZED -> false;
+        };
+    }
+
+    /**
+     * The keyspace with other settings.
+     *
+     * @param changes values by name; an empty one removes the setting
+     * @param expected what the settings have to be now; an empty one has to be absent
+     */
+    static KeyspaceMeta configured(
+            KeyspaceMeta keyspace,
+            Map<String, Optional<String>> changes,
+            Map<String, Optional<String>> expected) {
+        KeyspaceState state = keyspace.getState();
+        if (state != KeyspaceState.ENABLED && state != KeyspaceState.DISABLED) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_STATE, state.name());
+        }
+        expected.forEach(
+                (name, value) -> requireSetting(name, value, keyspace.getConfigMap().get(name)));
+        KeyspaceMeta.Builder changed = keyspace.toBuilder();
+        changes.forEach(
+                (name, value) ->
+                        value.ifPresentOrElse(
+                                present -> changed.putConfig(name, present),
+                                () -> changed.removeConfig(name)));
+        KeyspaceMeta result = changed.build();
+        if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
+            // The other scope has neither this keyspace's barriers nor its safe points.
+            throw new Refusal(
+                    DataErrors.KEYSPACE_CONFIG_FIXED,
+                    KeyspaceDirectory.GC_MODE
+                            + " cannot change from or to "
+                            + KeyspaceDirectory.KEYSPACE_LEVEL_GC
+                            + " after the keyspace is created");
+        }
+        return result.getSerializedSize() > keyspace.getSerializedSize()
+                ? sizeChecked(result)
+                : result;
+    }
+
+    private static KeyspaceMeta sizeChecked(KeyspaceMeta keyspace) {
+        if (keyspace.getSerializedSize() > BYTES_MAX) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_TOO_LARGE,
+                    keyspace.getName(),
+                    keyspace.getSerializedSize(),
+                    BYTES_MAX);
+        }
+        return keyspace;
+    }
+
+    private static void requireSetting(String name, Optional<String> expected, String actual) {
+        if (expected.isEmpty() && actual != null) {
+            throw unmet(name + " must be absent");
+        }
+        if (expected.isPresent() && actual == null) {
+            throw unmet(name + " does not exist");
+        }
+        if (expected.isPresent() && !expected.get().equals(actual)) {
+            throw unmet("key=" + name + " expected=" + expected.get() + " actual=" + actual);
+        }
+    }
+
+    private static Refusal unmet(String condition) {
+        return new Refusal(DataErrors.KEYSPACE_CONFIG_EXPECTED, condition);
+    }
+}

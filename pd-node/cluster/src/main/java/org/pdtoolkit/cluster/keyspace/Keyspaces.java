@@ -1,0 +1,251 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * Creates and changes keyspaces. With a keyspace comes a label rule over its keys, so that no
+ * region holds keys of two; who creates one may have to wait until regions are split there.
+ *
+ * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future, as do failures of
+ * placement.
+ */
+public final class Keyspaces {
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private final PdScheduling cluster;
+    private final KeyspaceDirectory directory;
+    private final LongSupplier wallMillis;
+    private final ScheduledExecutorService timer;
+
+    /**
+     * @param wallMillis unix time
+     * @param timer for the wait; its tasks are short
+     */
+    public Keyspaces(
+            PdScheduling cluster,
+            KeyspaceDirectory directory,
+            LongSupplier wallMillis,
+            ScheduledExecutorService timer) {
+        this.cluster = cluster;
+        this.directory = directory;
+        this.wallMillis = wallMillis;
+        this.timer = timer;
+    }
+
+    /** The keyspaces as they are now. */
+    public KeyspaceDirectory directory() {
+        return directory;
+    }
+
+    private long unixSeconds() {
+        return wallMillis.getAsLong() / MILLIS_PER_SECOND;
+    }
+
+    /**
+     * Creates a keyspace.
+     *
+     * @param wanted an id; empty for the next one
+     */
+    public CompletableFuture<KeyspaceMeta> create(
+            OptionalLong wanted, String name, Map<String, String> settings) {
+        KeyspaceRules.checkName(name);
+        return cluster.change(state -> creation(wanted, name, settings))
+                .thenCompose(
+                        created ->
+                                created.awaitsSplit()
+                                        ? enabledWhenSplit(created.keyspace())
+                                        : CompletableFuture.completedFuture(created.keyspace()));
+    }
+
+    private record Created(KeyspaceMeta keyspace, boolean awaitsSplit) {}
+
+    /** Also repairs an unreadable record or name index, given the keyspace's own id and name. */
+    private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
+        Records records = cluster.records();
+        long id = wanted.orElseGet(() -> KeyspaceRecords.nextId(records));
+        String path = KeyspaceRecords.meta(id);
+        Optional<Bytes> record = Optional.ofNullable(records.get(path));
+        Optional<KeyspaceMeta> existing =
+                record.flatMap(value -> KeyspaceDirectory.readable(path, value));
+        Bytes index = Bytes.utf8(Long.toString(id));
+        boolean indexed = index.equals(records.get(KeyspaceRecords.IDS + name));
+        Change.Writes writes = new Change.Writes();
+        if (!indexed && existing.filter(found -> found.getName().equals(name)).isPresent()) {
+            return writes.put(KeyspaceRecords.IDS + name, index)
+                    .answer(new Created(existing.get(), false));
+        }
+        if (existing.isPresent() || (!indexed && directory.named(name).isPresent())) {
+            throw new Refusal(DataErrors.KEYSPACE_EXISTS);
+        }
+        KeyspaceRules.checkId(id);
+        if (wanted.isEmpty()) {
+            writes.put(KeyspaceRecords.LAST_ID, Bytes.ofLong(id));
+        }
+        // A repaired keyspace has data, so a split timeout must not remove it.
+        boolean waits = !indexed && record.isEmpty() && KeyspaceSettings.of(records).waits();
+        KeyspaceState state = waits ? KeyspaceState.DISABLED : KeyspaceState.ENABLED;
+        KeyspaceMeta keyspace =
+                KeyspaceRecords.create(
+                        KeyspaceRules.created(id, name, state, config, unixSeconds()),
+                        records,
+                        writes);
+        return writes.answer(new Created(keyspace, waits));
+    }
+
+    private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {
+        KeyspaceSettings rules = KeyspaceSettings.of(cluster.records());
+
+        long id = keyspace.getId();
+        CompletableFuture<Boolean> split = new CompletableFuture<>();
+        pollSplit(id, rules, System.nanoTime(), split);
+        return split.thenCompose(
+                done ->
+                        done
+                                ? changed(
+                                        () -> directory.get(id),
+                                        found ->
+                                                KeyspaceRules.moved(
+                                                        found,
+                                                        KeyspaceState.ENABLED_VALUE,
+                                                        keyspace.getCreatedAt()))
+                                : removed(keyspace));
+    }
+
+    /**
+     * Completes {@code split} with true once the keyspace has its own regions, or false on timeout.
+     */
+    private void pollSplit(
+            long id, KeyspaceSettings rules, long startNanos, CompletableFuture<Boolean> split) {
+        try {
+            boolean done =
+                    KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            if (done || waitedMillis >= rules.timeoutMillis()) {
+                split.complete(done);
+            } else {
+                Future<?> unused =
+                        timer.schedule(
+                                () -> pollSplit(id, rules, startNanos, split),
+                                rules.intervalMillis(),
+                                TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException stopping) {
+            split.completeExceptionally(new KvException(KvError.STOPPED));
+        } catch (RuntimeException e) {
+            split.completeExceptionally(e);
+        }
+    }
+
+    private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {
+        long id = keyspace.getId();
+        return cluster.change(
+                state -> {
+                    KeyspaceMeta now = directory.get(id).orElse(keyspace);
+                    if (now.getState() != KeyspaceState.DISABLED) {
+                        // An operator has taken it over, so it may have data and barriers.
+                        return Change.none(now);
+                    }
+                    Change.Writes writes = new Change.Writes();
+                    MetaServiceGroups.of(cluster.records()).moved(now, null, writes);
+                    return writes.delete(KeyspaceRecords.meta(id))
+                            .delete(KeyspaceRecords.IDS + keyspace.getName())
+                            .delete(KeyspaceBounds.rulePath(id))
+                            .<KeyspaceMeta>then(
+                                    written -> {
+                                        throw new Refusal(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
+                                    });
+                });
+    }
+
+    /**
+     * Moves a keyspace into another state.
+     *
+     * @param to number of a {@link KeyspaceState}
+     */
+    public CompletableFuture<KeyspaceMeta> move(long id, int to) {
+        if (id == KeyspaceRules.DEFAULT_ID) {
+            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+        }
+        return changed(
+                () -> directory.get(id), found -> KeyspaceRules.moved(found, to, unixSeconds()));
+    }
+
+    public CompletableFuture<KeyspaceMeta> move(String name, KeyspaceState to) {
+        if (name.equals(KeyspaceRules.DEFAULT_NAME)) {
+            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+        }
+        return changed(
+                () -> directory.named(name),
+                found -> KeyspaceRules.moved(found, to.getNumber(), unixSeconds()));
+    }
+
+    /**
+     * Changes settings.
+     *
+     * @param changes values by name; an empty one removes the setting
+     * @param expected what settings have to be now; an empty one has to be absent
+     */
+    public CompletableFuture<KeyspaceMeta> configure(
+            String name,
+            Map<String, Optional<String>> changes,
+            Map<String, Optional<String>> expected) {
+        return changed(
+                () -> directory.named(name),
+                found -> KeyspaceRules.configured(found, changes, expected));
+    }
+
+    /** Written even when it stays as it is: who watches keyspaces is told of every request. */
+    private CompletableFuture<KeyspaceMeta> changed(
+            Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
+        if (find.get().isEmpty()) {
+            // Also before the cluster is bootstrapped, when nothing can be changed.
+            throw new Refusal(DataErrors.KEYSPACE_NOT_FOUND);
+        }
+        return cluster.change(
+                state -> {
+                    KeyspaceMeta before =
+                            find.get()
+                                    .orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
+                    KeyspaceMeta after = MetaServiceGroups.stored(rule.apply(before));
+                    Change.Writes writes = new Change.Writes();
+                    MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
+                    groups.moved(before, after, writes);
+                    return writes.put(
+                                    KeyspaceRecords.meta(after.getId()),
+                                    Bytes.wrap(after.toByteArray()))
+                            .answer(groups.shown(after));
+                });
+    }
+
+    /** Whether regions have been split at the ends of a keyspace. */
+    public boolean split(KeyspaceMeta keyspace) {
+        String kind = keyspace.getConfigMap().get(KeyspaceDirectory.BOUND_TYPE);
+        return KeyspaceBounds.cut(
+                cluster.regions(),
+                KeyspaceBounds.of(
+                        keyspace.getId(),
+                        kind == null
+                                ? KeyspaceSettings.of(cluster.records()).kind()
+                                : KeyspaceBounds.Kind.named(kind)));
+    }
+}

@@ -1,0 +1,214 @@
+package org.pdtoolkit.cluster.keyspace;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.wire.GroupErrors;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+
+/**
+ * Meta-service groups: outside services that keep metadata for keyspaces. A new keyspace is given
+ * to the enabled group with the fewest. Pure: records go in, writes come out.
+ *
+ * <p>Source: PD's {@code pkg/keyspace/meta_service_group.go}.
+ */
+public final class MetaServiceGroups {
+    /** Prefix of what is counted and switched of each group, JSON, by id and {@code /status}. */
+    static final String STATUSES = "meta_service_groups/";
+
+    /** Setting of a keyspace: id of its group. */
+    static final String GROUP = "meta_service_group_id";
+
+    /** Setting of a keyspace that is shown and never stored: where its group is. */
+    static final String ADDRESSES = "meta_service_group_addrs";
+
+    private static final String[] SETTING = {"keyspace", "meta-service-groups"};
+
+    /**
+     * @param keyspaces how many are counted as its own
+     */
+    public record Group(String id, String addresses, int keyspaces, boolean enabled) {
+        private Bytes status() {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("assignment_count", (long) keyspaces);
+            json.put("enabled", enabled);
+            return JsonTree.encode(json);
+        }
+
+        Group with(int count) {
+            return new Group(id, addresses, Math.max(0, count), enabled);
+        }
+    }
+
+    private final Records records;
+    private final Map<String, Group> groups = new TreeMap<>();
+
+    private MetaServiceGroups(Records records) {
+        this.records = records;
+        if (ConfigDocument.of(records).get(SETTING) instanceof Map<?, ?> all) {
+            all.forEach((id, addresses) -> groups.put((String) id, group((String) id, addresses)));
+        }
+    }
+
+    public static MetaServiceGroups of(Records records) {
+        return new MetaServiceGroups(records);
+    }
+
+    private Group group(String id, Object addresses) {
+        Map<?, ?> status = status(records.get(path(id)));
+        return new Group(
+                id,
+                String.valueOf(addresses),
+                status.get("assignment_count") instanceof Long count ? count.intValue() : 0,
+                Boolean.TRUE.equals(status.get("enabled")));
+    }
+
+    /** A group whose status is missing or unreadable is disabled. */
+    private static Map<?, ?> status(Bytes stored) {
+        try {
+            return stored == null ? Map.of() : parseStatus(stored);
+        } catch (IllegalArgumentException reportedByKeyspaceRecords) {
+            return Map.of();
+        }
+    }
+
+    static Map<?, ?> parseStatus(Bytes stored) {
+        if (JsonTree.parse(stored) instanceof Map<?, ?> status) {
+            return status;
+        }
+        throw new IllegalArgumentException("not a JSON object");
+    }
+
+    private static String path(String id) {
+        return STATUSES + id + "/status";
+    }
+
+    /** By id. */
+    public List<Group> all() {
+        return List.copyOf(groups.values());
+    }
+
+    /**
+     * Adds groups, changes their addresses or removes them, all or none.
+     *
+     * @param changes addresses by id; empty removes
+     */
+    public Change.Writes change(Map<String, Optional<String>> changes) {
+        Change.Writes writes = new Change.Writes();
+        Map<String, Object> left = new TreeMap<>();
+        groups.values().forEach(group -> left.put(group.id(), group.addresses()));
+        changes.forEach(
+                (id, addresses) -> {
+                    if (addresses.isPresent()) {
+                        left.put(id, addresses.get());
+                    } else {
+                        requireUnused(id);
+                        left.remove(id);
+                        writes.delete(path(id));
+                    }
+                });
+        return writes.put(Records.CONFIG, ConfigDocument.of(records).with(left, SETTING).encode());
+    }
+
+    /** By the keyspaces themselves: people may set the count to anything. */
+    private void requireUnused(String id) {
+        for (KeyspaceMeta keyspace : new KeyspaceDirectory(() -> records).all()) {
+            if (id.equals(keyspace.getConfigMap().get(GROUP))) {
+                throw new Refusal(GroupErrors.META_IN_USE, id);
+            }
+        }
+    }
+
+    /** Changes what is not null. */
+    public Change.Writes status(String id, Integer keyspaces, Boolean enabled) {
+        if (keyspaces != null && keyspaces < 0) {
+            throw new Refusal(GroupErrors.META_COUNT);
+        }
+        Group group = known(id);
+        Group changed =
+                new Group(
+                        id,
+                        group.addresses(),
+                        keyspaces == null ? group.keyspaces() : keyspaces,
+                        enabled == null ? group.enabled() : enabled);
+        return new Change.Writes().put(path(id), changed.status());
+    }
+
+    private Group known(String id) {
+        Group group = groups.get(id);
+        if (group == null) {
+            throw new Refusal(GroupErrors.META_UNKNOWN);
+        }
+        return group;
+    }
+
+    /** Gives a new keyspace to a group, if one is enabled. */
+    KeyspaceMeta assigned(KeyspaceMeta created, Change.Writes writes) {
+        Group emptiest =
+                groups.values().stream()
+                        .filter(Group::enabled)
+                        .min(Comparator.comparingInt(Group::keyspaces))
+                        .orElse(null);
+        if (emptiest == null) {
+            return created;
+        }
+        writes.put(path(emptiest.id()), emptiest.with(emptiest.keyspaces() + 1).status());
+        return created.toBuilder().putConfig(GROUP, emptiest.id()).build();
+    }
+
+    /** Counts a keyspace that changes its group, or is removed: then {@code after} is null. */
+    void moved(KeyspaceMeta before, KeyspaceMeta after, Change.Writes writes) {
+        String from = before.getConfigMap().get(GROUP);
+        String to = after == null ? null : after.getConfigMap().get(GROUP);
+        if (Objects.equals(from, to)) {
+            return;
+        }
+        if (to != null && !to.isEmpty()) {
+            Group next = known(to);
+            if (!next.enabled()) {
+                throw new Refusal(GroupErrors.META_DISABLED);
+            }
+            writes.put(path(to), next.with(next.keyspaces() + 1).status());
+        }
+        Group last = from == null ? null : groups.get(from);
+        if (last != null) {
+            writes.put(path(from), last.with(last.keyspaces() - 1).status());
+        }
+    }
+
+    /**
+     * Keyspaces as they are shown: with the addresses of their groups. Most clusters have none, and
+     * then the settings are not even read.
+     */
+    static List<KeyspaceMeta> shown(Records records, List<KeyspaceMeta> keyspaces) {
+        if (keyspaces.stream().noneMatch(keyspace -> keyspace.containsConfig(GROUP))) {
+            return keyspaces;
+        }
+        MetaServiceGroups groups = of(records);
+        return keyspaces.stream().map(groups::shown).toList();
+    }
+
+    KeyspaceMeta shown(KeyspaceMeta keyspace) {
+        Group group = groups.get(keyspace.getConfigMap().getOrDefault(GROUP, ""));
+        return group == null
+                ? keyspace
+                : keyspace.toBuilder().putConfig(ADDRESSES, group.addresses()).build();
+    }
+
+    /** The keyspace as it is stored. */
+    static KeyspaceMeta stored(KeyspaceMeta shown) {
+        return shown.containsConfig(ADDRESSES)
+                ? shown.toBuilder().removeConfig(ADDRESSES).build()
+                : shown;
+    }
+}

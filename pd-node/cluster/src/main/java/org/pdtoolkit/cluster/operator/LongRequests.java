@@ -1,0 +1,109 @@
+package org.pdtoolkit.cluster.operator;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Runs requests that take scheduling more than one step, such as splits and scatters. Each gets a
+ * step every 100 ms until it is done, its time is up, or this member stops leading.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class LongRequests {
+    /** Keys and regions of all running requests. A larger request runs only alone. */
+    static final int ITEMS_MAX = 262_144;
+
+    /** A request counts as at least this many items, which allows 4,096 at a time. */
+    static final int ITEMS_MIN = 64;
+
+    /** After this time a request ends with what it has achieved. */
+    static final long TIMEOUT_MILLIS = 600_000;
+
+    private static final int PAUSE_MILLIS = 100;
+
+    private final PdScheduling cluster;
+    private final ScheduledExecutorService timer;
+    private final AtomicLong items = new AtomicLong();
+
+    public LongRequests(PdScheduling cluster, ScheduledExecutorService timer) {
+        this.cluster = cluster;
+        this.timer = timer;
+    }
+
+    /**
+     * Fails with a {@link Refusal} if too many requests are running.
+     *
+     * @param size number of keys or regions that the request holds
+     * @param begin creates the request, on "regions"
+     * @param work performs one step there; returns true when the request is done
+     */
+    public <R> CompletableFuture<R> run(
+            int size, Function<Scheduling, R> begin, Predicate<R> work) {
+        long weight = Math.max(ITEMS_MIN, size);
+        long before = items.getAndAdd(weight);
+        Run<R> run = new Run<>(begin, work);
+        if (before > 0 && before + weight > ITEMS_MAX) {
+            run.result.completeExceptionally(new Refusal(ErrorCatalogue.RATE_LIMIT));
+        } else {
+            run.step();
+        }
+        return run.result.whenComplete((request, failure) -> items.addAndGet(-weight));
+    }
+
+    private final class Run<R> {
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+        private final Function<Scheduling, R> begin;
+        private final Predicate<R> work;
+        private Scheduling term;
+        private R request;
+        private long deadline;
+
+        Run(Function<Scheduling, R> begin, Predicate<R> work) {
+            this.begin = begin;
+            this.work = work;
+        }
+
+        void step() {
+            var unused = cluster.ask(this::isDoneAfterStep).whenComplete(this::stepped);
+        }
+
+        private boolean isDoneAfterStep(Scheduling state) {
+            if (term == null) {
+                term = state;
+                deadline = state.cluster().now() + TIMEOUT_MILLIS;
+                request = begin.apply(state);
+            } else if (state != term) {
+                throw new PlacementException(
+                        PlacementError.NOT_LEADER_ANYMORE, "another term has begun");
+            }
+            return work.test(request) || state.cluster().now() >= deadline;
+        }
+
+        private void stepped(Boolean done, Throwable failure) {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (done) {
+                result.complete(request);
+            } else {
+                try {
+                    var unused = timer.schedule(this::step, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (RejectedExecutionException stopping) {
+                    result.completeExceptionally(
+                            new PlacementException(
+                                    PlacementError.NOT_LEADER_ANYMORE, "the node stops"));
+                }
+            }
+        }
+    }
+}

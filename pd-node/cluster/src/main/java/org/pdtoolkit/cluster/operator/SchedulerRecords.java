@@ -1,0 +1,132 @@
+package org.pdtoolkit.cluster.operator;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.SchedulerList;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
+import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Lets the schedulers follow the stored list of them and what each of them keeps for itself. */
+public final class SchedulerRecords implements RecordReader {
+    /** Prefix of what schedulers keep, JSON, by their names. */
+    private static final String CONFIGS = "scheduler_config/";
+
+    /** Of one scheduler's record after a request. Every change rewrites the whole record. */
+    static final int RECORD_BYTES_MAX = 1 << 20;
+
+    private final EvictionLog evictions = new EvictionLog();
+    private final SchedulerValidator validator = new SchedulerValidator();
+
+    @Override
+    public List<String> paths() {
+        return List.of(Records.CONFIG, CONFIGS);
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(CONFIGS)) {
+            parse(path.substring(CONFIGS.length()), value);
+        }
+    }
+
+    /** A scheduler whose record is invalid runs as its arguments say until it is configured. */
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Failures failures = into.cluster().failures();
+        Map<String, Map<String, Object>> configs = new TreeMap<>();
+        Set<String> invalid = new TreeSet<>();
+        records.under(CONFIGS)
+                .forEach(
+                        (path, json) -> {
+                            String name = path.substring(CONFIGS.length());
+                            try {
+                                configs.put(name, parse(name, json));
+                            } catch (IllegalArgumentException | SchedulerRefused e) {
+                                invalid.add(name);
+                                failures.invalidRecord(
+                                        path,
+                                        e.getMessage()
+                                                + "; set the configuration of "
+                                                + name
+                                                + " again, or remove the scheduler");
+                            }
+                        });
+        List<String> problems =
+                into.schedulers()
+                        .follow(SchedulerList.of(ConfigDocument.of(records)), configs, invalid);
+        if (!problems.isEmpty() && !failures.isInvalid(Records.CONFIG)) {
+            failures.invalidRecord(
+                    Records.CONFIG,
+                    "schedule.schedulers-v2 lists schedulers that cannot run: "
+                            + problems
+                            + "; remove them or add them again");
+        }
+        evictions.update(into.schedulers());
+    }
+
+    @SuppressWarnings("unchecked")
+    private Map<String, Object> parse(String name, Bytes record) {
+        Object json = JsonTree.parse(record);
+        if (name.equals(SchedulerType.BALANCE_RANGE.text()) && !(json instanceof Map<?, ?>)) {
+            // PD stores only the list of jobs.
+            json = Collections.singletonMap("jobs", json);
+        }
+        if (!(json instanceof Map<?, ?> config)) {
+            throw new IllegalArgumentException("expected a JSON object");
+        }
+        validator.check(name, (Map<String, Object>) config);
+        return (Map<String, Object>) config;
+    }
+
+    /** What has to be written for changed schedulers. */
+    public static Change.Writes writes(Schedulers.Changes changes, Records records) {
+        changes.configs().forEach(SchedulerRecords::checkSize);
+        ConfigDocument config = ConfigDocument.of(records);
+        Object list = SchedulerList.toJson(changes.list());
+        Change.Writes writes = new Change.Writes();
+        if (!list.equals(config.get(SchedulerList.PATH))) {
+            writes.put(Records.CONFIG, config.with(list, SchedulerList.PATH).encode());
+        }
+        return writes(changes.configs(), writes);
+    }
+
+    private static void checkSize(String name, Map<String, Object> config) {
+        int bytes = JsonTree.encode(config).size();
+        if (bytes > RECORD_BYTES_MAX) {
+            throw new Refusal(
+                    RequestErrors.SCHEDULER_FIELD,
+                    "the configuration of %s would have %d bytes, expected at most %d"
+                            .formatted(name, bytes, RECORD_BYTES_MAX));
+        }
+    }
+
+    /** Adds what schedulers want to keep; what is empty is deleted. */
+    public static Change.Writes writes(
+            Map<String, Map<String, Object>> configs, Change.Writes writes) {
+        configs.forEach(
+                (name, config) -> {
+                    if (config.isEmpty()) {
+                        writes.delete(CONFIGS + name);
+                    } else {
+                        writes.put(CONFIGS + name, JsonTree.encode(config));
+                    }
+                });
+        return writes;
+    }
+}

@@ -1,0 +1,70 @@
+package org.pdtoolkit.cluster.record;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.wire.metapb.Cluster;
+
+/** Records that calls read themselves: they are kept at hand, and nothing is scheduled by them. */
+public final class KeptRecords implements RecordReader {
+    /** The smallest timestamp that every store has resolved; lower-case hex. */
+    public static final String MIN_RESOLVED = "raft/min_resolved_ts";
+
+    /** What clients of another cluster may read up to; lower-case hex. */
+    public static final String EXTERNAL = "raft/external_timestamp";
+
+    public static final int HEX = 16;
+
+    @Override
+    public List<String> paths() {
+        return List.of(Records.CLUSTER, MIN_RESOLVED, EXTERNAL);
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        if (!path.equals(Records.CLUSTER)) {
+            timestamp(value);
+            return;
+        }
+        try {
+            Cluster.parseFrom(value.asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(
+                    "not a metapb.Cluster; call PutClusterConfig to replace it", e);
+        }
+    }
+
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        for (String path : changed) {
+            Bytes value = records.get(path);
+            if (value != null) {
+                into.cluster().failures().parse(path, () -> validate(path, value));
+            }
+        }
+    }
+
+    /**
+     * Returns a stored timestamp; 0 if there is none or it is invalid, so the next one replaces it.
+     */
+    public static long timestamp(Records records, String path) {
+        Bytes hex = records.get(path);
+        try {
+            return hex == null ? 0 : timestamp(hex);
+        } catch (IllegalArgumentException e) {
+            return 0;
+        }
+    }
+
+    private static long timestamp(Bytes hex) {
+        try {
+            return Long.parseUnsignedLong(hex.toUtf8(), HEX);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("not a timestamp in hexadecimal", e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package org.pdtoolkit.cluster.record;
+
+import java.util.regex.Pattern;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/** What labels of stores may look like. Source: PD's {@code pkg/schedule/config/util.go}. */
+public final class LabelFormat {
+    private static final Pattern KEY =
+            Pattern.compile("^[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?$");
+    private static final Pattern VALUE = Pattern.compile("^[-A-Za-z0-9_./]*$");
+
+    private LabelFormat() {}
+
+    /**
+     * @throws Refusal it cannot be the name of a label
+     */
+    public static void checkKey(String key) {
+        check(key, KEY);
+    }
+
+    /**
+     * @throws Refusal it cannot be a label's value
+     */
+    public static void checkValue(String value) {
+        check(value, VALUE);
+    }
+
+    static boolean isKey(String key) {
+        return KEY.matcher(key).matches();
+    }
+
+    static boolean isValue(String value) {
+        return VALUE.matcher(value).matches();
+    }
+
+    private static void check(String text, Pattern format) {
+        if (!format.matcher(text).matches()) {
+            throw new Refusal(ConfigErrors.LABEL_FORMAT, text, format.pattern());
+        }
+    }
+}

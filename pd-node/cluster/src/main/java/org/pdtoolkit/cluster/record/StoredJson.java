@@ -1,0 +1,79 @@
+package org.pdtoolkit.cluster.record;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Reads the JSON of rules, label rules and affinity groups. A missing or null field has its zero
+ * value, as in Go. A field of another type throws {@link IllegalArgumentException}: a damaged
+ * {@code start_key} must not make a rule apply to all keys.
+ */
+public final class StoredJson {
+    private StoredJson() {}
+
+    /**
+     * Parses a record that scheduling must not run without.
+     *
+     * @return null if the record is deleted, or is invalid and has been reported
+     */
+    public static <T> T orReport(
+            Cluster cluster, String path, Bytes record, BiFunction<String, Bytes, T> parser) {
+        try {
+            return record == null ? null : parser.apply(path, record);
+        } catch (IllegalArgumentException | RuleRefused e) {
+            cluster.failures().blockingRecord(path, e.getMessage());
+            return null;
+        }
+    }
+
+    public static Map<?, ?> object(Bytes record) {
+        if (JsonTree.parse(record) instanceof Map<?, ?> fields) {
+            return fields;
+        }
+        throw new IllegalArgumentException("the record is not a JSON object");
+    }
+
+    /** Checks that the id in a record agrees with the path of the record. */
+    public static void requirePath(String path, String expected) {
+        if (!path.equals(expected)) {
+            throw new IllegalArgumentException("by its id the record belongs at " + expected);
+        }
+    }
+
+    public static String string(Map<?, ?> json, String name) {
+        return field(json, name, String.class, "a string", "");
+    }
+
+    public static long integer(Map<?, ?> json, String name) {
+        return field(json, name, Long.class, "a 64-bit integer", 0L);
+    }
+
+    public static boolean flag(Map<?, ?> json, String name) {
+        return field(json, name, Boolean.class, "true or false", false);
+    }
+
+    public static List<?> list(Map<?, ?> json, String name) {
+        return field(json, name, List.class, "an array", List.of());
+    }
+
+    /** Returns the items of an array; an item that is not an object has no fields. */
+    public static List<Map<?, ?>> objects(List<?> items) {
+        return items.stream()
+                .<Map<?, ?>>map(item -> item instanceof Map<?, ?> fields ? fields : Map.of())
+                .toList();
+    }
+
+    private static <T> T field(
+            Map<?, ?> json, String name, Class<T> type, String expected, T zero) {
+        Object value = json.get(name);
+        if (value != null && !type.isInstance(value)) {
+            throw new IllegalArgumentException("invalid " + name + ": expected " + expected);
+        }
+        return value == null ? zero : type.cast(value);
+    }
+}

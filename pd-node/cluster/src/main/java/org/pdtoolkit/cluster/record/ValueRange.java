@@ -1,0 +1,318 @@
+package org.pdtoolkit.cluster.record;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.schedule.rule.RuleLimits;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * The values that a setting may have, in the form in which they are stored ({@link JsonTree}).
+ *
+ * @param description completes the sentence "it must be ..."
+ * @param test accepts any object, including one of the wrong type
+ * @param nearest maps an invalid stored value to the closest valid one, or to null if there is none
+ */
+public record ValueRange(
+        String description, Predicate<Object> test, UnaryOperator<Object> nearest) {
+    private static final int STRING_CHARS_MAX = 4_096;
+    private static final int LABELS_MAX = RuleLimits.LABELS_MAX;
+    private static final int SHOWN_CHARS_MAX = 100;
+    private static final Pattern KEYSPACE_NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
+    private static final Pattern MODE = Pattern.compile("(?i)majority|dr[-_]auto[-_]sync");
+    private static final String LABEL = "letters, digits and - _ . /";
+
+    /** Peers per minute that a store may add or remove. */
+    public static final ValueRange STORE_RATE = number("0", "1e12");
+
+    /** The leader weight or region weight of a store. */
+    public static final ValueRange STORE_WEIGHT = number("0", "1e12");
+
+    /** Ranges that {@link ConfigTable} refers to by name. */
+    private static final Map<String, ValueRange> NAMED =
+            Map.ofEntries(
+                    Map.entry("bool", only("true or false", Boolean.class::isInstance)),
+                    Map.entry("switch", quotedBoolean()),
+                    Map.entry("rate", STORE_RATE),
+                    Map.entry(
+                            "short",
+                            string("at most " + STRING_CHARS_MAX + " characters", any -> true)),
+                    Map.entry("mode", string("majority or dr-auto-sync", MODE.asMatchPredicate())),
+                    Map.entry(
+                            "version",
+                            string("a version such as 8.5.0", parses(StoreVersion::parse))),
+                    Map.entry(
+                            "label-key",
+                            string(
+                                    "empty or a label key: " + LABEL,
+                                    key -> key.isEmpty() || LabelFormat.isKey(key))),
+                    Map.entry(
+                            "label-value", string("a label value: " + LABEL, LabelFormat::isValue)),
+                    Map.entry(
+                            "label-keys",
+                            string(
+                                    "at most " + LABELS_MAX + " label keys: " + LABEL,
+                                    ValueRange::areLabelKeys)),
+                    Map.entry(
+                            "labels",
+                            list(
+                                    "a list of labels whose key and value have " + LABEL,
+                                    ValueRange::isLabel)),
+                    Map.entry(
+                            "keyspaces",
+                            list(
+                                    "a list of names with 1 to 20 letters, digits, - and _",
+                                    name ->
+                                            name instanceof String text
+                                                    && KEYSPACE_NAME.matcher(text).matches())),
+                    Map.entry(
+                            "schedulers",
+                            list(
+                                    "a list of schedulers of the types " + schedulerTypes(),
+                                    ValueRange::isScheduler)),
+                    Map.entry(
+                            "groups",
+                            map(
+                                    "non-empty addresses by non-empty ids without a slash",
+                                    (id, addresses) ->
+                                            isMetaServiceGroup(id, addresses) ? addresses : null)),
+                    Map.entry(
+                            "store-limits",
+                            map(
+                                    "add-peer and remove-peer by store id, each "
+                                            + STORE_RATE.description,
+                                    ValueRange::nearestStoreLimit)));
+
+    /**
+     * Parses the range column of {@link ConfigTable}: {@code min..max}, {@code word|word} or a
+     * name.
+     *
+     * @throws IllegalArgumentException if the column is none of these
+     */
+    static ValueRange parse(String type, String range) {
+        String[] bounds = range.split("\\.\\.");
+        if (bounds.length == 2) {
+            return switch (type) {
+                case "time" -> duration(bounds[0], bounds[1]);
+                case "float64" -> number(bounds[0], bounds[1]);
+                default -> whole(bound(bounds[0]), bound(bounds[1]));
+            };
+        }
+        if (range.contains("|")) {
+            return words(List.of(range.split("\\|")));
+        }
+        if (!NAMED.containsKey(range)) {
+            throw new IllegalArgumentException("unknown range " + range);
+        }
+        return NAMED.get(range);
+    }
+
+    public boolean contains(Object value) {
+        return test.test(value);
+    }
+
+    /**
+     * Validates a value.
+     *
+     * @throws Refusal naming the setting, the value and this range
+     */
+    public void check(String name, Object value) {
+        if (!contains(value)) {
+            throw new Refusal(ConfigErrors.OUT_OF_RANGE, name, shown(value), description);
+        }
+    }
+
+    /** Returns the message with which {@link #check} refuses a value. */
+    public String violation(String name, Object value) {
+        return ConfigErrors.OUT_OF_RANGE.text(name, shown(value), description);
+    }
+
+    /** Returns a value as JSON, shortened for a message. */
+    public static String shown(Object value) {
+        String text = value instanceof Number ? value.toString() : JsonTree.encode(value).toUtf8();
+        return text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
+    }
+
+    /** Whole numbers between two inclusive bounds. */
+    public static ValueRange whole(long min, long max) {
+        return new ValueRange(
+                "a whole number from " + min + " to " + max,
+                value -> value instanceof Long number && number >= min && number <= max,
+                value ->
+                        value instanceof Number number
+                                ? (Object) Math.max(min, Math.min(max, (long) number.doubleValue()))
+                                : null);
+    }
+
+    private static long bound(String text) {
+        return text.equals("max") ? Long.MAX_VALUE : new BigDecimal(text).longValueExact();
+    }
+
+    /** Numbers between two inclusive bounds, which are given in decimal. */
+    public static ValueRange number(String from, String to) {
+        double min = Double.parseDouble(from);
+        double max = Double.parseDouble(to);
+        return new ValueRange(
+                "a number from " + from + " to " + to,
+                value ->
+                        value instanceof Number number
+                                && number.doubleValue() >= min
+                                && number.doubleValue() <= max,
+                value ->
+                        value instanceof Number number
+                                ? (Object) Math.max(min, Math.min(max, number.doubleValue()))
+                                : null);
+    }
+
+    private static ValueRange duration(String from, String to) {
+        long min = GoTime.durationNanos(from);
+        long max = GoTime.durationNanos(to);
+        Predicate<Object> readable = string("", parses(GoTime::durationNanos)).test;
+        return new ValueRange(
+                "a duration from " + from + " to " + to,
+                value -> readable.test(value) && nanos(value) >= min && nanos(value) <= max,
+                value ->
+                        readable.test(value)
+                                ? GoTime.ofNanos(Math.max(min, Math.min(max, nanos(value))))
+                                : null);
+    }
+
+    private static long nanos(Object duration) {
+        return GoTime.durationNanos((String) duration);
+    }
+
+    /** An unknown word counts as the first one. */
+    private static ValueRange words(List<String> words) {
+        return new ValueRange(
+                "one of " + String.join(", ", words),
+                value -> value != null && words.contains(value),
+                value -> words.get(0));
+    }
+
+    private static ValueRange quotedBoolean() {
+        return new ValueRange(
+                "\"true\" or \"false\"",
+                value -> "true".equals(value) || "false".equals(value),
+                value -> value instanceof Boolean ? value.toString() : null);
+    }
+
+    private static ValueRange only(String description, Predicate<Object> test) {
+        return new ValueRange(description, test, value -> null);
+    }
+
+    private static ValueRange string(String description, Predicate<String> test) {
+        return only(description, value -> isShort(value) && test.test((String) value));
+    }
+
+    private static boolean isShort(Object value) {
+        return value instanceof String text && text.length() <= STRING_CHARS_MAX;
+    }
+
+    private static Predicate<String> parses(Function<String, ?> parser) {
+        return text -> {
+            try {
+                return parser.apply(text) != null;
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        };
+    }
+
+    /** Of an invalid list the valid items are kept. */
+    private static ValueRange list(String description, Predicate<Object> item) {
+        return new ValueRange(
+                description,
+                value -> value instanceof List<?> items && items.stream().allMatch(item),
+                value ->
+                        value instanceof List<?> items
+                                ? new ArrayList<>(items.stream().filter(item).toList())
+                                : null);
+    }
+
+    /**
+     * @param nearest returns a valid entry's own value, else the closest valid one or null
+     */
+    private static ValueRange map(String description, BiFunction<String, Object, Object> nearest) {
+        UnaryOperator<Object> repair =
+                value -> {
+                    if (!(value instanceof Map<?, ?> all)) {
+                        return null;
+                    }
+                    Map<String, Object> kept = new LinkedHashMap<>();
+                    all.forEach(
+                            (key, item) ->
+                                    kept.compute(
+                                            (String) key, (id, none) -> nearest.apply(id, item)));
+                    return kept;
+                };
+        return new ValueRange(
+                description, value -> value != null && value.equals(repair.apply(value)), repair);
+    }
+
+    private static boolean areLabelKeys(String joined) {
+        String[] keys = joined.split(",", -1);
+        return joined.isEmpty()
+                || (keys.length <= LABELS_MAX && Arrays.stream(keys).allMatch(LabelFormat::isKey));
+    }
+
+    private static boolean isLabel(Object item) {
+        return item instanceof Map<?, ?> label
+                && label.size() == 2
+                && isShort(label.get("key"))
+                && isShort(label.get("value"))
+                && LabelFormat.isKey((String) label.get("key"))
+                && LabelFormat.isValue((String) label.get("value"));
+    }
+
+    private static String schedulerTypes() {
+        return String.join(
+                ", ", Arrays.stream(SchedulerType.values()).map(SchedulerType::listed).toList());
+    }
+
+    private static boolean isScheduler(Object item) {
+        return item instanceof Map<?, ?> fields
+                && fields.get("type") instanceof String type
+                && SchedulerType.ofListed(type).isPresent();
+    }
+
+    private static boolean isMetaServiceGroup(String id, Object addresses) {
+        return isShort(id)
+                && !id.isBlank()
+                && !id.contains("/")
+                && isShort(addresses)
+                && !((String) addresses).isBlank();
+    }
+
+    /** Returns the limit with both rates within their range, or null if it is unreadable. */
+    static Map<String, Object> nearestStoreLimit(String id, Object limit) {
+        if (!isStoreId(id) || !(limit instanceof Map<?, ?> rates)) {
+            return null;
+        }
+        Map<String, Object> nearest = new LinkedHashMap<>();
+        for (String name : List.of("add-peer", "remove-peer")) {
+            Object rate = rates.get(name);
+            nearest.put(name, STORE_RATE.contains(rate) ? rate : STORE_RATE.nearest.apply(rate));
+        }
+        return nearest.containsValue(null) ? null : nearest;
+    }
+
+    private static boolean isStoreId(String id) {
+        try {
+            return Long.toUnsignedString(Long.parseUnsignedLong(id)).equals(id);
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package org.pdtoolkit.cluster.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.hot.HotBuckets.Load;
+import org.pdtoolkit.schedule.hot.Loads;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.wire.metapb.BucketStats;
+import org.pdtoolkit.wire.metapb.Buckets;
+
+/**
+ * Handles {@code ReportBuckets}: caches the bucket boundaries with the region, for clients, and
+ * passes the load of each bucket to the hot region statistics.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class BucketReports {
+    /** Reports queued for the regions thread. More are dropped; stores repeat them every 10 s. */
+    static final int WAITING_MAX = 16_384;
+
+    /** Boundaries in one report. A region of 10 GiB has about 200 with TiKV's defaults. */
+    static final int KEYS_MAX = 16_384;
+
+    private final PdScheduling cluster;
+    private final Listener listener;
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    /** Hears of each report that has buckets. Thread: "regions". */
+    public interface Listener {
+        /**
+         * @param storeId leader of the region; 0: not known
+         * @param taken else there is no such region
+         * @param periodMillis for which the report counts
+         */
+        void reported(long storeId, boolean taken, long periodMillis);
+    }
+
+    public BucketReports(PdScheduling cluster, Listener listener) {
+        this.cluster = cluster;
+        this.listener = listener;
+    }
+
+    /** Ignores a report that is older than the cached buckets, or whose keys are not ascending. */
+    public void heard(Buckets buckets) {
+        if (buckets.getKeysCount() < 2 || buckets.getKeysCount() > KEYS_MAX) {
+            return;
+        }
+        List<Bytes> keys = RegionMessages.keys(buckets.getKeysList());
+        if (!ascending(keys)) {
+            return;
+        }
+        if (waiting.incrementAndGet() > WAITING_MAX) {
+            waiting.decrementAndGet();
+            return;
+        }
+        List<Load> loads = loads(buckets);
+        // The next report makes up for one that fails.
+        var unused =
+                cluster.ask(state -> take(state, buckets, keys, loads))
+                        .whenComplete((taken, failure) -> waiting.decrementAndGet());
+    }
+
+    /** The last key may be empty, which stands for the end of the key space. */
+    private static boolean ascending(List<Bytes> keys) {
+        int end = keys.get(keys.size() - 1).isEmpty() ? keys.size() - 1 : keys.size();
+        return IntStream.range(1, end).allMatch(i -> keys.get(i - 1).compareTo(keys.get(i)) < 0);
+    }
+
+    private boolean take(Scheduling state, Buckets buckets, List<Bytes> keys, List<Load> loads) {
+        Region region = state.cluster().regions().get(buckets.getRegionId());
+        Peer leader = region == null ? null : region.leader();
+        listener.reported(
+                leader == null ? 0 : leader.storeId(), region != null, buckets.getPeriodInMs());
+        if (region == null) {
+            return false;
+        }
+        int newer = Long.compareUnsigned(buckets.getVersion(), region.details().bucketVersion());
+        if (newer < 0) {
+            return false;
+        }
+        if (newer > 0 || region.details().buckets().isEmpty()) {
+            state.cluster().regions().putBuckets(region, buckets.getVersion(), keys);
+        }
+        state.cluster().hot().buckets().reported(region.id(), keys, loads, buckets.getPeriodInMs());
+        return true;
+    }
+
+    private static List<Load> loads(Buckets buckets) {
+        BucketStats stats = buckets.getStats();
+        int count = buckets.getKeysCount() - 1;
+        List<Load> loads = new ArrayList<>(Math.max(0, count));
+        for (int i = 0; i < count; i++) {
+            Loads reads =
+                    new Loads(
+                            at(stats.getReadBytesList(), i),
+                            at(stats.getReadKeysList(), i),
+                            at(stats.getReadQpsList(), i),
+                            0);
+            Loads writes =
+                    new Loads(
+                            at(stats.getWriteBytesList(), i),
+                            at(stats.getWriteKeysList(), i),
+                            at(stats.getWriteQpsList(), i),
+                            0);
+            loads.add(new Load(reads, writes));
+        }
+        return loads;
+    }
+
+    private static long at(List<Long> amounts, int index) {
+        return index < amounts.size() ? amounts.get(index) : 0;
+    }
+}

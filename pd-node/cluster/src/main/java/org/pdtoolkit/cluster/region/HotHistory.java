@@ -1,0 +1,242 @@
+package org.pdtoolkit.cluster.region;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.hot.HotPeer;
+import org.pdtoolkit.schedule.hot.StoreLoad;
+import org.pdtoolkit.schedule.hot.Traffic;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Which regions were hot, for TiDB's table of them: the PD leader writes them down every ten
+ * minutes, a line for each into a file for each day. Every member keeps what it wrote as leader.
+ *
+ * <p>Source: {@code pkg/storage/hot_region_storage.go} of PD.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class HotHistory {
+    private static final Logger LOG = LogManager.getLogger(HotHistory.class);
+    private static final String SUFFIX = ".jsonl";
+
+    private final PdScheduling cluster;
+    private final Path folder;
+    private final LongSupplier unixMillis;
+    private final Executor disk;
+
+    /** Thread: that of {@link #tick}. */
+    private long writtenMillis;
+
+    /** What was hot at one moment. */
+    private record Moment(List<Map<String, Object>> regions, long keptDays) {}
+
+    /**
+     * @param folder may not be there yet
+     * @param disk reads and writes
+     */
+    public HotHistory(PdScheduling cluster, Path folder, LongSupplier unixMillis, Executor disk) {
+        this.cluster = cluster;
+        this.folder = folder;
+        this.unixMillis = unixMillis;
+        this.disk = disk;
+        this.writtenMillis = unixMillis.getAsLong();
+    }
+
+    /** Writes down what is hot if that is due; to be called every few seconds. */
+    public void tick() {
+        long now = unixMillis.getAsLong();
+        long interval =
+                ConfigDocument.of(cluster.records())
+                        .settings()
+                        .millis(Setting.HOT_REGIONS_WRITE_INTERVAL);
+        if (now - writtenMillis < interval) {
+            return;
+        }
+        writtenMillis = now;
+        var unused =
+                cluster.ask(state -> look(state, now))
+                        .thenCompose(moment -> onDisk(() -> write(moment, now)))
+                        .exceptionally(
+                                failure -> {
+                                    LOG.debug("hot regions are not kept: {}", failure.toString());
+                                    return null;
+                                });
+    }
+
+    private static Moment look(Scheduling state, long now) {
+        List<Map<String, Object>> regions = new ArrayList<>();
+        for (Traffic traffic : Traffic.values()) {
+            for (StoreLoad store : state.cluster().hot().asPeers(traffic)) {
+                for (HotPeer hot : store.peers()) {
+                    Region region = state.cluster().regions().get(hot.regionId());
+                    Peer peer = region == null ? null : region.peerOn(hot.storeId());
+                    if (peer != null) {
+                        regions.add(line(hot, region, peer, now));
+                    }
+                }
+            }
+        }
+        return new Moment(
+                regions, state.cluster().settings().count(Setting.HOT_REGIONS_RESERVED_DAYS));
+    }
+
+    private static Map<String, Object> line(HotPeer hot, Region region, Peer peer, long now) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("update_time", now);
+        line.put("region_id", hot.regionId());
+        line.put("peer_id", peer.id());
+        line.put("store_id", hot.storeId());
+        line.put("is_leader", hot.leads());
+        line.put("is_learner", peer.isLearner());
+        line.put("hot_region_type", hot.traffic().name().toLowerCase(Locale.ROOT));
+        line.put("hot_degree", (long) hot.degree());
+        line.put("flow_bytes", hot.loads().bytes());
+        line.put("flow_cpu", hot.loads().cpu());
+        line.put("key_rate", hot.loads().keys());
+        line.put("query_rate", hot.loads().queries());
+        line.put("start_key", region.startKey().toHex().toUpperCase(Locale.ROOT));
+        line.put("end_key", region.endKey().toHex().toUpperCase(Locale.ROOT));
+        return line;
+    }
+
+    private static LocalDate day(long millis) {
+        return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
+    }
+
+    private synchronized Void write(Moment moment, long now) {
+        StringBuilder lines = new StringBuilder();
+        for (Map<String, Object> region : moment.regions()) {
+            lines.append(JsonTree.encode(region).toUtf8()).append('\n');
+        }
+        try {
+            Files.createDirectories(folder);
+            LocalDate oldest = day(now).minusDays(moment.keptDays());
+            for (LocalDate day : days()) {
+                if (day.isBefore(oldest)) {
+                    Files.delete(file(day));
+                }
+            }
+            if (moment.keptDays() > 0 && lines.length() > 0) {
+                Files.writeString(
+                        file(day(now)),
+                        lines,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND);
+            }
+        } catch (IOException e) {
+            LOG.warn("hot regions cannot be written to {}: {}", folder, e.toString());
+        }
+        return null;
+    }
+
+    private Path file(LocalDate day) {
+        return folder.resolve(day + SUFFIX);
+    }
+
+    /** Of which there are files, rising. */
+    private List<LocalDate> days() throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("\\d{4}-\\d\\d-\\d\\d\\" + SUFFIX))
+                    .map(name -> LocalDate.parse(name.replace(SUFFIX, "")))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /**
+     * What was hot in a time, as it was written down.
+     *
+     * @param from unix milliseconds, as is the next one; both belong to it
+     */
+    public CompletableFuture<List<Map<?, ?>>> find(
+            long from, long until, Predicate<Map<?, ?>> wanted) {
+        long last = Math.min(until, unixMillis.getAsLong());
+        long first = Math.min(from, last);
+        return onDisk(
+                () -> {
+                    List<Map<?, ?>> found = new ArrayList<>();
+                    try {
+                        for (LocalDate day : days()) {
+                            if (!day.isBefore(day(first)) && !day.isAfter(day(last))) {
+                                read(day, from, until, wanted, found);
+                            }
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                    return found;
+                });
+    }
+
+    private <T> CompletableFuture<T> onDisk(Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, disk);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(new KvException(KvError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    private void read(
+            LocalDate day,
+            long from,
+            long until,
+            Predicate<Map<?, ?>> wanted,
+            List<Map<?, ?>> found)
+            throws IOException {
+        try (Stream<String> lines = Files.lines(file(day), StandardCharsets.UTF_8)) {
+            lines.forEach(
+                    text -> {
+                        Map<?, ?> line = parsed(text);
+                        if (line.get("update_time") instanceof Long at
+                                && at >= from
+                                && at <= until
+                                && wanted.test(line)) {
+                            found.add(line);
+                        }
+                    });
+        }
+    }
+
+    /** Empty for half a line, which a crash may leave. */
+    private static Map<?, ?> parsed(String line) {
+        try {
+            return JsonTree.parse(Bytes.utf8(line)) instanceof Map<?, ?> fields ? fields : Map.of();
+        } catch (IllegalArgumentException torn) {
+            return Map.of();
+        }
+    }
+}

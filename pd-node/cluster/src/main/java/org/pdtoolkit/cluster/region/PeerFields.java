@@ -1,0 +1,77 @@
+package org.pdtoolkit.cluster.region;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.wire.metapb.Peer;
+
+/** Reads and writes encoded {@link Peer}s, see {@link RegionReport}. */
+final class PeerFields {
+    private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
+
+    private long id;
+    private long storeId;
+    private int role;
+    private boolean witness;
+
+    void clear() {
+        id = 0;
+        storeId = 0;
+        role = 0;
+        witness = false;
+    }
+
+    /** Reads up to the limit of {@code in}. */
+    void read(CodedInputStream in) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case Peer.ID_FIELD_NUMBER << 3 | NUMBER -> id = in.readUInt64();
+                case Peer.STORE_ID_FIELD_NUMBER << 3 | NUMBER -> storeId = in.readUInt64();
+                case Peer.ROLE_FIELD_NUMBER << 3 | NUMBER -> role = in.readEnum();
+                case Peer.IS_WITNESS_FIELD_NUMBER << 3 | NUMBER -> witness = in.readBool();
+                default -> in.skipField(tag);
+            }
+        }
+    }
+
+    long storeId() {
+        return storeId;
+    }
+
+    boolean is(org.pdtoolkit.schedule.region.Peer known) {
+        return id == known.id()
+                && storeId == known.storeId()
+                && role == known.role().ordinal()
+                && witness == known.witness();
+    }
+
+    /**
+     * The peer, if possible the object that is known.
+     *
+     * @param known null: nothing is known
+     */
+    org.pdtoolkit.schedule.region.Peer peer(Region known) {
+        org.pdtoolkit.schedule.region.Peer peer = known == null ? null : known.peer(id);
+        return peer != null && is(peer)
+                ? peer
+                : new org.pdtoolkit.schedule.region.Peer(
+                        id, storeId, RegionMessages.role(role), witness);
+    }
+
+    static int size(org.pdtoolkit.schedule.region.Peer peer) {
+        return RegionFields.size(Peer.ID_FIELD_NUMBER, peer.id())
+                + RegionFields.size(Peer.STORE_ID_FIELD_NUMBER, peer.storeId())
+                + RegionFields.size(Peer.ROLE_FIELD_NUMBER, peer.role().ordinal())
+                + RegionFields.size(Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
+    }
+
+    static void write(CodedOutputStream out, org.pdtoolkit.schedule.region.Peer peer)
+            throws IOException {
+        RegionFields.write(out, Peer.ID_FIELD_NUMBER, peer.id());
+        RegionFields.write(out, Peer.STORE_ID_FIELD_NUMBER, peer.storeId());
+        RegionFields.write(out, Peer.ROLE_FIELD_NUMBER, peer.role().ordinal());
+        RegionFields.write(out, Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
+    }
+}

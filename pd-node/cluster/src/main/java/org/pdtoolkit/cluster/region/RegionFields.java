@@ -1,0 +1,280 @@
+package org.pdtoolkit.cluster.region;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+
+/** Reads and writes encoded {@link Region}s, see {@link RegionReport}. */
+final class RegionFields {
+    private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
+    private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    /** The bytes in which the keys are. */
+    private byte[] message;
+
+    private long id;
+    private int startFrom;
+    private int startUntil;
+    private int endFrom;
+    private int endUntil;
+    private long version;
+    private long confVer;
+    private int peerCount;
+
+    /** Fields that are none of the above, one after the other. */
+    private Bytes rest = Bytes.EMPTY;
+
+    /** Collects {@link #rest}; null while there is none. */
+    private ByteArrayOutputStream copied;
+
+    private PeerFields[] peers = {new PeerFields(), new PeerFields(), new PeerFields()};
+
+    /**
+     * Forgets everything.
+     *
+     * @param source what the next region is in
+     */
+    void clear(byte[] source) {
+        message = source;
+        id = 0;
+        startFrom = startUntil = 0;
+        endFrom = endUntil = 0;
+        version = 0;
+        confVer = 0;
+        peerCount = 0;
+        rest = Bytes.EMPTY;
+        copied = null;
+    }
+
+    /**
+     * The region in {@code encoded}, of which nothing else is known.
+     *
+     * @throws IOException if it is none
+     */
+    org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
+        clear(encoded.toArray());
+        read(CodedInputStream.newInstance(message));
+        finish();
+        return region(null).build();
+    }
+
+    /** Reads up to the limit of {@code in}. */
+    void read(CodedInputStream in) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case Region.ID_FIELD_NUMBER << 3 | NUMBER -> id = in.readUInt64();
+                case Region.START_KEY_FIELD_NUMBER << 3 | BYTES -> {
+                    int size = in.readRawVarint32();
+                    startFrom = in.getTotalBytesRead();
+                    in.skipRawBytes(size);
+                    startUntil = startFrom + size;
+                }
+                case Region.END_KEY_FIELD_NUMBER << 3 | BYTES -> {
+                    int size = in.readRawVarint32();
+                    endFrom = in.getTotalBytesRead();
+                    in.skipRawBytes(size);
+                    endUntil = endFrom + size;
+                }
+                case Region.REGION_EPOCH_FIELD_NUMBER << 3 | BYTES -> {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    readEpoch(in);
+                    in.popLimit(outer);
+                }
+                case Region.PEERS_FIELD_NUMBER << 3 | BYTES -> {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    nextPeer().read(in);
+                    in.popLimit(outer);
+                }
+                default -> copyField(tag, in);
+            }
+        }
+    }
+
+    /** Checks the fields that were only copied. Call after the last {@link #read}. */
+    void finish() throws InvalidProtocolBufferException {
+        if (copied != null) {
+            byte[] fields = copied.toByteArray();
+            // RegionMessages parses them for every client, and must not fail then.
+            Region.parseFrom(fields);
+            rest = Bytes.wrap(fields);
+        }
+    }
+
+    private void copyField(int tag, CodedInputStream in) throws IOException {
+        if (copied == null) {
+            copied = new ByteArrayOutputStream();
+        }
+        byte[] encodedTag = new byte[CodedOutputStream.computeUInt32SizeNoTag(tag)];
+        CodedOutputStream.newInstance(encodedTag).writeUInt32NoTag(tag);
+        copied.writeBytes(encodedTag);
+        int from = in.getTotalBytesRead();
+        in.skipField(tag);
+        copied.write(message, from, in.getTotalBytesRead() - from);
+    }
+
+    /** Refuses one more entry in a list of peers that has {@code size} already. */
+    static void checkRoomForPeer(int size) throws InvalidProtocolBufferException {
+        if (size >= RegionValidator.PEERS_MAX) {
+            throw new InvalidProtocolBufferException(
+                    "more than " + RegionValidator.PEERS_MAX + " peers in a region");
+        }
+    }
+
+    private void readEpoch(CodedInputStream in) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case RegionEpoch.VERSION_FIELD_NUMBER << 3 | NUMBER -> version = in.readUInt64();
+                case RegionEpoch.CONF_VER_FIELD_NUMBER << 3 | NUMBER -> confVer = in.readUInt64();
+                default -> in.skipField(tag);
+            }
+        }
+    }
+
+    private PeerFields nextPeer() throws InvalidProtocolBufferException {
+        checkRoomForPeer(peerCount);
+        if (peerCount == peers.length) {
+            peers = Arrays.copyOf(peers, 2 * peerCount);
+            for (int i = peerCount; i < peers.length; i++) {
+                peers[i] = new PeerFields();
+            }
+        }
+        PeerFields peer = peers[peerCount++];
+        peer.clear();
+        return peer;
+    }
+
+    long id() {
+        return id;
+    }
+
+    int peerCount() {
+        return peerCount;
+    }
+
+    /**
+     * The region, with nothing but these fields.
+     *
+     * @param known what is known of it, to take over what is equal; null for nothing
+     */
+    org.pdtoolkit.schedule.region.Region.Builder region(
+            org.pdtoolkit.schedule.region.Region known) {
+        Bytes start = key(startFrom, startUntil, known == null ? null : known.startKey());
+        Bytes end = key(endFrom, endUntil, known == null ? null : known.endKey());
+        return org.pdtoolkit.schedule.region.Region.builder(id)
+                .span(new KeySpan(start, end))
+                .epoch(new Epoch(version, confVer))
+                .peers(peers(known))
+                .rest(known != null && rest.equals(known.rest()) ? known.rest() : rest);
+    }
+
+    private Bytes key(int from, int until, Bytes known) {
+        return known != null && same(from, until, known)
+                ? known
+                : Bytes.copyOf(message, from, until);
+    }
+
+    private boolean same(int from, int until, Bytes known) {
+        if (until - from != known.size()) {
+            return false;
+        }
+        // From the end: keys of neighbours begin alike.
+        for (int i = until - from - 1; i >= 0; i--) {
+            if (message[from + i] != known.at(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<Peer> peers(org.pdtoolkit.schedule.region.Region known) {
+        if (known != null && known.peers().size() == peerCount) {
+            int at = 0;
+            while (at < peerCount && peers[at].is(known.peers().get(at))) {
+                at++;
+            }
+            if (at == peerCount) {
+                return known.peers();
+            }
+        }
+        Peer[] all = new Peer[peerCount];
+        for (int i = 0; i < peerCount; i++) {
+            all[i] = peers[i].peer(known);
+        }
+        return List.of(all);
+    }
+
+    /** The region as it is stored: keys, epoch and peers, and what else came with them. */
+    static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
+        Epoch epoch = region.epoch();
+        int epochSize =
+                size(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer())
+                        + size(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
+        int size =
+                size(Region.ID_FIELD_NUMBER, region.id())
+                        + size(region.startKey())
+                        + size(region.endKey())
+                        + partSize(epochSize);
+        for (Peer peer : region.peers()) {
+            size += partSize(PeerFields.size(peer));
+        }
+        size += region.rest().size();
+        byte[] encoded = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+        try {
+            write(out, Region.ID_FIELD_NUMBER, region.id());
+            write(out, Region.START_KEY_FIELD_NUMBER, region.startKey());
+            write(out, Region.END_KEY_FIELD_NUMBER, region.endKey());
+            out.writeTag(Region.REGION_EPOCH_FIELD_NUMBER, BYTES);
+            out.writeUInt32NoTag(epochSize);
+            write(out, RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
+            write(out, RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
+            for (Peer peer : region.peers()) {
+                out.writeTag(Region.PEERS_FIELD_NUMBER, BYTES);
+                out.writeUInt32NoTag(PeerFields.size(peer));
+                PeerFields.write(out, peer);
+            }
+            out.writeRawBytes(region.rest().toArray());
+        } catch (IOException e) {
+            throw new IllegalStateException("the size was counted wrongly", e);
+        }
+        return encoded;
+    }
+
+    /** What is 0 or empty is left out. */
+    static int size(int field, long value) {
+        return value == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, value);
+    }
+
+    private static int size(Bytes key) {
+        return key.isEmpty() ? 0 : partSize(key.size());
+    }
+
+    /** Of a part with its length before it, and a tag of one byte. */
+    private static int partSize(int size) {
+        return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+    }
+
+    static void write(CodedOutputStream out, int field, long value) throws IOException {
+        if (value != 0) {
+            out.writeUInt64(field, value);
+        }
+    }
+
+    private static void write(CodedOutputStream out, int field, Bytes key) throws IOException {
+        if (!key.isEmpty()) {
+            out.writeByteBuffer(field, key.asByteBuffer());
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package org.pdtoolkit.cluster.region;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionDetails;
+import org.pdtoolkit.wire.metapb.Buckets;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+import org.pdtoolkit.wire.pdpb.PeerStats;
+import org.pdtoolkit.wire.pdpb.QueryStats;
+import org.pdtoolkit.wire.pdpb.RegionResponse;
+import org.pdtoolkit.wire.pdpb.TimeInterval;
+
+/**
+ * Regions between the form in which they are kept and protobuf. Where many come at once, {@link
+ * RegionReport} and {@link RegionFields} read them without its objects.
+ */
+public final class RegionMessages {
+    private static final PeerRole[] ROLES = PeerRole.values();
+
+    private RegionMessages() {}
+
+    // --- to protobuf
+
+    public static org.pdtoolkit.wire.metapb.Region region(Region region) {
+        org.pdtoolkit.wire.metapb.Region.Builder message =
+                org.pdtoolkit.wire.metapb.Region.newBuilder()
+                        .setId(region.id())
+                        .setStartKey(bytes(region.startKey()))
+                        .setEndKey(bytes(region.endKey()))
+                        .setRegionEpoch(epoch(region.epoch()));
+        for (Peer peer : region.peers()) {
+            message.addPeers(peer(peer));
+        }
+        if (!region.rest().isEmpty()) {
+            try {
+                message.mergeFrom(region.rest().toArray());
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("fields that could be read before", e);
+            }
+        }
+        return message.build();
+    }
+
+    /** What a {@link Region} has no field of its own for. */
+    private static Bytes rest(org.pdtoolkit.wire.metapb.Region message) {
+        return bytes(
+                message.toBuilder()
+                        .clearId()
+                        .clearStartKey()
+                        .clearEndKey()
+                        .clearRegionEpoch()
+                        .clearPeers()
+                        .build()
+                        .toByteString());
+    }
+
+    public static RegionEpoch epoch(Epoch epoch) {
+        return RegionEpoch.newBuilder()
+                .setVersion(epoch.version())
+                .setConfVer(epoch.confVer())
+                .build();
+    }
+
+    public static org.pdtoolkit.wire.metapb.Peer peer(Peer peer) {
+        return org.pdtoolkit.wire.metapb.Peer.newBuilder()
+                .setId(peer.id())
+                .setStoreId(peer.storeId())
+                .setRoleValue(peer.role().ordinal())
+                .setIsWitness(peer.witness())
+                .build();
+    }
+
+    /** The region with its leader, which is empty when unknown, and its troubled peers. */
+    public static org.pdtoolkit.wire.pdpb.Region full(Region region) {
+        return org.pdtoolkit.wire.pdpb.Region.newBuilder()
+                .setRegion(region(region))
+                .setLeader(
+                        region.leader() == null
+                                ? org.pdtoolkit.wire.metapb.Peer.getDefaultInstance()
+                                : peer(region.leader()))
+                .addAllDownPeers(downPeers(region))
+                .addAllPendingPeers(pendingPeers(region))
+                .build();
+    }
+
+    /** The same for {@code QueryRegion}, where a leader that is unknown is left out. */
+    public static RegionResponse response(Region region, boolean withBuckets) {
+        RegionResponse.Builder response =
+                RegionResponse.newBuilder()
+                        .setRegion(region(region))
+                        .addAllDownPeers(downPeers(region))
+                        .addAllPendingPeers(pendingPeers(region));
+        if (region.leader() != null) {
+            response.setLeader(peer(region.leader()));
+        }
+        if (withBuckets) {
+            buckets(region).ifPresent(response::setBuckets);
+        }
+        return response.build();
+    }
+
+    /** Returns the bucket boundaries of a region, without their load; empty if it has none. */
+    public static Optional<Buckets> buckets(Region region) {
+        RegionDetails details = region.details();
+        if (details.buckets().isEmpty()) {
+            return Optional.empty();
+        }
+        Buckets.Builder message =
+                Buckets.newBuilder().setRegionId(region.id()).setVersion(details.bucketVersion());
+        details.buckets().forEach(key -> message.addKeys(bytes(key)));
+        return Optional.of(message.build());
+    }
+
+    public static List<PeerStats> downPeers(Region region) {
+        List<PeerStats> messages = new ArrayList<>(region.downPeers().size());
+        for (Region.DownPeer down : region.downPeers()) {
+            messages.add(
+                    PeerStats.newBuilder()
+                            .setPeer(peer(down.peer()))
+                            .setDownSeconds(down.seconds())
+                            .build());
+        }
+        return messages;
+    }
+
+    public static List<org.pdtoolkit.wire.metapb.Peer> pendingPeers(Region region) {
+        return region.pendingPeers().stream().map(RegionMessages::peer).toList();
+    }
+
+    /** No copy: neither side ever changes the bytes. */
+    public static ByteString bytes(Bytes key) {
+        return key.isEmpty()
+                ? ByteString.EMPTY
+                : UnsafeByteOperations.unsafeWrap(key.asByteBuffer());
+    }
+
+    // --- from protobuf
+
+    public static Bytes bytes(ByteString key) {
+        return Bytes.wrap(key.toByteArray());
+    }
+
+    static RegionDetails details(Buckets buckets) {
+        return new RegionDetails(buckets.getVersion(), keys(buckets.getKeysList()), "", 0);
+    }
+
+    static List<Bytes> keys(List<ByteString> keys) {
+        return keys.stream().map(RegionMessages::bytes).toList();
+    }
+
+    /** A region as it is stored: nothing is known of its leader and load. */
+    public static Region region(org.pdtoolkit.wire.metapb.Region message) {
+        return Region.builder(message.getId())
+                .span(new KeySpan(bytes(message.getStartKey()), bytes(message.getEndKey())))
+                .epoch(epoch(message.getRegionEpoch()))
+                .peers(message.getPeersList().stream().map(RegionMessages::peer).toList())
+                .rest(rest(message))
+                .build();
+    }
+
+    public static Epoch epoch(RegionEpoch message) {
+        return new Epoch(message.getVersion(), message.getConfVer());
+    }
+
+    public static Peer peer(org.pdtoolkit.wire.metapb.Peer message) {
+        return new Peer(
+                message.getId(),
+                message.getStoreId(),
+                role(message.getRoleValue()),
+                message.getIsWitness());
+    }
+
+    /** A role that newer versions may have counts as that of a voter. */
+    static PeerRole role(int number) {
+        return number >= 0 && number < ROLES.length ? ROLES[number] : PeerRole.VOTER;
+    }
+
+    public static long seconds(TimeInterval interval) {
+        return interval.getEndTimestamp() - interval.getStartTimestamp();
+    }
+
+    /** Reads and writes together. */
+    public static long queries(QueryStats stats) {
+        return reads(stats) + writes(stats);
+    }
+
+    public static long reads(QueryStats stats) {
+        return stats.getCoprocessor() + stats.getGet() + stats.getScan();
+    }
+
+    private static long writes(QueryStats stats) {
+        return stats.getPut()
+                + stats.getDelete()
+                + stats.getDeleteRange()
+                + stats.getAcquirePessimisticLock()
+                + stats.getCommit()
+                + stats.getPrewrite()
+                + stats.getRollback();
+    }
+}

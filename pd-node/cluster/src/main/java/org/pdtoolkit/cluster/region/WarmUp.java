@@ -1,0 +1,178 @@
+package org.pdtoolkit.cluster.region;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.RegionChange;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.pdpb.QueryStats;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TimeInterval;
+
+/**
+ * Takes in made-up region heartbeats, on their real way but into a cluster of its own that is then
+ * forgotten. Without it the first storm of reports, after a failover say, would share the
+ * processors with the JVM's compiler.
+ *
+ * <p>Thread: its own, "warm-up", which rests most of the time and ends by itself.
+ */
+public final class WarmUp implements Runnable {
+    /** More than the JVM wants to have seen before it compiles for good. */
+    private static final int REPORTS = 100_000;
+
+    private static final int REGIONS = 5_000;
+    private static final int STORES = 10;
+    private static final int AT_ONCE = 100;
+
+    /** So many pauses more while the real regions change: that work needs the processors first. */
+    private static final int BUSY_PAUSES = 20;
+
+    private final Scheduling scheduling =
+            new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(1)));
+    private final RegionReport report = new RegionReport();
+    private final BooleanSupplier stopped;
+    private final Supplier<RegionReads> real;
+    private final long pauseMillis;
+    private int reports;
+
+    /** What clients would see. */
+    private RegionReads shown;
+
+    WarmUp(BooleanSupplier stopped, Supplier<RegionReads> real, long pauseMillis) {
+        this.real = real;
+        this.stopped = stopped;
+        this.pauseMillis = pauseMillis;
+    }
+
+    /**
+     * Begins, and goes on until it is warm or {@code stopped}.
+     *
+     * @param real the member's regions; another snapshot after each change
+     */
+    public static void start(BooleanSupplier stopped, Supplier<RegionReads> real) {
+        Thread thread = new Thread(new WarmUp(stopped, real, 10), "warm-up");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void run() {
+        try {
+            fromDisk();
+            while (reports < REPORTS && !stopped.getAsBoolean()) {
+                for (int i = 0; i < AT_ONCE; i++) {
+                    takeIn(message(number(reports), reports / REGIONS));
+                    reports++;
+                }
+                shown = scheduling.cluster().regions().snapshot();
+                rest();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            throw new IllegalStateException("a report of its own", e);
+        }
+    }
+
+    private void rest() throws InterruptedException {
+        RegionReads before = real.get();
+        Thread.sleep(pauseMillis);
+        if (real.get() != before) {
+            Thread.sleep(BUSY_PAUSES * pauseMillis);
+        }
+    }
+
+    /** Some regions are known before anybody reports them, but not who leads them. */
+    private void fromDisk() throws IOException {
+        RegionFields fields = new RegionFields();
+        for (int number = 0; number < REGIONS && !stopped.getAsBoolean(); number += 50) {
+            regions().put(fields.decode(Bytes.wrap(RegionFields.encode(region(number, 0)))));
+        }
+    }
+
+    /** Stores do not report in the order of the keys. */
+    private static int number(int report) {
+        return (int) (report * 2_654_435_761L % REGIONS);
+    }
+
+    /** What it has taken in. */
+    RegionIndex regions() {
+        return scheduling.cluster().regions();
+    }
+
+    private void takeIn(byte[] message) throws InvalidProtocolBufferException {
+        report.read(message);
+        Region known = shown == null ? null : shown.get(report.regionId());
+        RegionChange change = scheduling.regionHeartbeat(report.region(known));
+        if (change.ofMetadata()) {
+            RegionFields.encode(change.region());
+        }
+    }
+
+    /** The regions are new at first; later their load, their leaders and their epochs change. */
+    private static byte[] message(int number, int round) {
+        Region region = region(number, round);
+        List<Peer> peers = region.peers();
+        Peer leader = peers.get(number % 16 == 1 ? round % peers.size() : 0);
+        RegionHeartbeatRequest.Builder rest =
+                RegionHeartbeatRequest.newBuilder()
+                        .setHeader(RequestHeader.newBuilder().setClusterId(1L << 62))
+                        .setLeader(RegionMessages.peer(leader))
+                        .setTerm(5)
+                        .setApproximateSize(64 << 20)
+                        .setApproximateKeys(100_000)
+                        .setInterval(
+                                TimeInterval.newBuilder()
+                                        .setStartTimestamp(1_000 + 60L * round)
+                                        .setEndTimestamp(1_060 + 60L * round));
+        if (number % 3 == 0) {
+            rest.setBytesWritten((long) round << 12)
+                    .setKeysWritten(round)
+                    .setBytesRead((long) round << 13)
+                    .setKeysRead(round)
+                    .setQueryStats(QueryStats.newBuilder().setPut(round).setGet(round));
+        }
+        return withRegion(rest.build().toByteArray(), RegionFields.encode(region));
+    }
+
+    private static Region region(int number, int round) {
+        long id = 1 + 4L * number;
+        Peer[] peers = new Peer[3];
+        for (int i = 0; i < peers.length; i++) {
+            peers[i] = Peer.voter(id + 1 + i, 1 + (number + i) % STORES);
+        }
+        return Region.builder(id)
+                .span(new KeySpan(key(number), key(number + 1)))
+                .epoch(new Epoch(1 + (number % 16 == 0 ? round : 0), 1))
+                .peers(List.of(peers))
+                .build();
+    }
+
+    /** Parts of an encoded message may stand one after the other. */
+    private static byte[] withRegion(byte[] rest, byte[] region) {
+        ByteBuffer message = ByteBuffer.allocate(rest.length + 3 + region.length);
+        message.put(rest);
+        message.put((byte) (RegionHeartbeatRequest.REGION_FIELD_NUMBER << 3 | 2));
+        // The length in two bytes, whether it needs them or not.
+        message.put((byte) (region.length | 0x80)).put((byte) (region.length >>> 7));
+        return message.put(region).array();
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.utf8("warm-up").concat(Bytes.ofLong(number));
+    }
+}

@@ -1,0 +1,92 @@
+package org.pdtoolkit.cluster.replication;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.Records;
+
+/**
+ * Keeps the status of a cluster in two places in a file of every member: who has to rebuild the
+ * cluster from one place reads it when no PD runs any more.
+ *
+ * <p>Thread: one at a time.
+ */
+public final class DrStateFile {
+    private static final Logger LOG = LogManager.getLogger(DrStateFile.class);
+
+    private final PdKv kv;
+    private final Path file;
+    private final Executor writer;
+
+    /** What the file holds; null when unknown. */
+    private volatile Bytes written;
+
+    /**
+     * @param dataDir of this member
+     * @param writer may block on the disk for a moment
+     */
+    public DrStateFile(PdKv kv, Path dataDir, Executor writer) {
+        this.kv = kv;
+        this.writer = writer;
+        this.file = dataDir.resolve("DR_STATE");
+    }
+
+    /** Writes the file when the status has changed; to be called every few seconds. */
+    public void tick() {
+        var unused =
+                local(Records.CONFIG)
+                        .thenCombineAsync(local(DrRecord.PATH), this::follow, writer)
+                        .exceptionally(
+                                failure -> {
+                                    LOG.debug("{} is not up to date: {}", file, failure.toString());
+                                    return null;
+                                });
+    }
+
+    /** What this member knows will do. */
+    private CompletableFuture<OpResult.Range> local(String path) {
+        return kv.read(Op.Range.of(kv.key(path)).asSerializable());
+    }
+
+    private Void follow(OpResult.Range config, OpResult.Range status) {
+        Map<String, Bytes> records = new HashMap<>();
+        KeyValue settings = config.first();
+        if (settings != null) {
+            records.put(Records.CONFIG, settings.value());
+        }
+        KeyValue now = status.first();
+        if (now != null
+                && !now.value().equals(written)
+                && ReplicationSettings.of(Records.of(records)).drAutoSync()) {
+            write(now.value());
+        }
+        return null;
+    }
+
+    private void write(Bytes status) {
+        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            Files.write(fresh, status.toArray());
+            Files.move(
+                    fresh,
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+            written = status;
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", file, e.toString());
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package org.pdtoolkit.cluster.replication;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdIds;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.replication.DrAutoSync;
+import org.pdtoolkit.schedule.replication.DrOutlook;
+import org.pdtoolkit.schedule.replication.DrRecovery;
+import org.pdtoolkit.schedule.replication.DrState;
+import org.pdtoolkit.schedule.replication.DrStatus;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSync;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSyncState;
+import org.pdtoolkit.wire.replication_modepb.RegionReplicationState;
+import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
+import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
+import org.pdtoolkit.wire.replication_modepb.StoreDRAutoSyncStatus;
+
+/**
+ * Tells stores how to commit, hears how far they are, and moves the cluster from one state to the
+ * next. Each state gets an id from the cluster's pool and is stored before anyone hears of it.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class ReplicationMode {
+    private static final Logger LOG = LogManager.getLogger(ReplicationMode.class);
+
+    /** How long stores may take to wait for the other place, in seconds. */
+    private static final int WAIT_SYNC_SECONDS = 60;
+
+    /** Stores need that long to be heard after a change of leaders. */
+    private static final long IDLE_MILLIS = 60_000;
+
+    private final PdScheduling cluster;
+    private final PdIds ids;
+    private final LongSupplier wallMillis;
+    private final Map<Long, StoreDRAutoSyncStatus> stores = new ConcurrentHashMap<>();
+
+    private final LongAdder ticks = new LongAdder();
+
+    /** A change of the state under way; a caller that asks for the status waits for it. */
+    private volatile CompletableFuture<Void> entering = CompletableFuture.completedFuture(null);
+
+    /** The term that was looked at last, and since when. Thread: "regions". */
+    private Scheduling term;
+
+    private long termSinceMillis;
+
+    /** Single writer: "regions". */
+    private volatile DrRecovery recovery = new DrRecovery(0);
+
+    /**
+     * How far it is, for people.
+     *
+     * @param mode as it was set
+     * @param status absent with another mode than {@code dr-auto-sync}
+     */
+    public record Progress(
+            String mode,
+            String labelKey,
+            Optional<DrStatus> status,
+            int totalRegions,
+            int syncedRegions,
+            double recovered) {}
+
+    /**
+     * @param records among the readers of {@code cluster}
+     * @param wallMillis unix time
+     */
+    public ReplicationMode(
+            PdScheduling cluster, PdIds ids, ReplicationRecords records, LongSupplier wallMillis) {
+        this.cluster = cluster;
+        this.ids = ids;
+        this.wallMillis = wallMillis;
+        records.onSwitch(() -> enter(new DrAutoSync.Move(DrState.SYNC_RECOVER, List.of())));
+    }
+
+    /** What stores are told. It waits while the mode is being changed. */
+    public CompletableFuture<ReplicationStatus> status() {
+        return entering.handle((done, failure) -> now());
+    }
+
+    private ReplicationStatus now() {
+        Records records = cluster.records();
+        ReplicationSettings settings = ReplicationSettings.of(records);
+        if (!settings.drAutoSync()) {
+            return ReplicationStatus.getDefaultInstance();
+        }
+        DRAutoSync.Builder told =
+                DRAutoSync.newBuilder()
+                        .setLabelKey(settings.places().label())
+                        .setWaitSyncTimeoutHint(WAIT_SYNC_SECONDS);
+        DrRecord.of(records)
+                .ifPresent(
+                        status ->
+                                told.setState(wire(status.state()))
+                                        .setStateId(status.id())
+                                        .addAllAvailableStores(status.availableStores())
+                                        .setPauseRegionSplit(splitsPaused(settings, status)));
+        return ReplicationStatus.newBuilder()
+                .setMode(org.pdtoolkit.wire.replication_modepb.ReplicationMode.DR_AUTO_SYNC)
+                .setDrAutoSync(told)
+                .build();
+    }
+
+    private static boolean splitsPaused(ReplicationSettings settings, DrStatus status) {
+        return settings.drAutoSync() && settings.pauseSplits() && status.state() != DrState.SYNC;
+    }
+
+    /** Whether no region may be split now. */
+    public boolean splitsPaused() {
+        Records records = cluster.records();
+        return DrRecord.of(records)
+                .filter(status -> splitsPaused(ReplicationSettings.of(records), status))
+                .isPresent();
+    }
+
+    private static DRAutoSyncState wire(DrState state) {
+        return switch (state) {
+            case SYNC -> DRAutoSyncState.SYNC;
+            case ASYNC_WAIT -> DRAutoSyncState.ASYNC_WAIT;
+            case ASYNC -> DRAutoSyncState.ASYNC;
+            case SYNC_RECOVER -> DRAutoSyncState.SYNC_RECOVER;
+        };
+    }
+
+    public Progress progress() {
+        Records records = cluster.records();
+        ReplicationSettings settings = ReplicationSettings.of(records);
+        DrRecovery seen = recovery;
+        Optional<DrStatus> status = settings.drAutoSync() ? DrRecord.of(records) : Optional.empty();
+        boolean recovering = status.filter(s -> s.id() == seen.statusId()).isPresent();
+        return new Progress(
+                settings.name(),
+                settings.places().label(),
+                status,
+                recovering ? seen.total() : 0,
+                recovering ? seen.synced() : 0,
+                recovering ? seen.progress() : 0);
+    }
+
+    /** A store says which status it goes by. */
+    public void storeReported(long storeId, StoreDRAutoSyncStatus status) {
+        stores.put(storeId, status);
+    }
+
+    /** A region says whether it is in both places. */
+    public void regionReported(long regionId, RegionReplicationStatus status) {
+        if (recovery.statusId() != 0) {
+            boolean both = status.getState() == RegionReplicationState.INTEGRITY_OVER_LABEL;
+            var unused =
+                    cluster.ask(
+                            state -> {
+                                recovery.reported(regionId, status.getStateId(), both);
+                                return null;
+                            });
+        }
+    }
+
+    /** Does what is due; to be called every half second. */
+    public void tick() {
+        if (!entering.isDone() || !ReplicationSettings.of(cluster.records()).drAutoSync()) {
+            return;
+        }
+        ticks.increment();
+        var unused =
+                cluster.ask(this::next)
+                        .thenAccept(move -> move.ifPresent(this::enter))
+                        .exceptionally(
+                                failure -> {
+                                    LOG.debug("the replication mode waits: {}", failure.toString());
+                                    return null;
+                                });
+    }
+
+    /** How often it has looked whether the state has to change; not at all in another mode. */
+    public long ticks() {
+        return ticks.sum();
+    }
+
+    private Optional<DrAutoSync.Move> next(Scheduling state) {
+        long now = wallMillis.getAsLong();
+        Optional<DrStatus> status = DrRecord.of(cluster.records());
+        if (status.isEmpty()) {
+            // After an unreadable status, the regions have to show that they are in sync.
+            boolean first = cluster.records().get(DrRecord.PATH) == null;
+            DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
+            return Optional.of(new DrAutoSync.Move(start, List.of()));
+        }
+        if (term != state) {
+            term = state;
+            termSinceMillis = now;
+            stores.clear();
+        }
+        follow(status.get());
+        if (now - termSinceMillis < IDLE_MILLIS) {
+            return Optional.empty();
+        }
+        ReplicationSettings settings = ReplicationSettings.of(cluster.records());
+        if (!DrOutlook.known(
+                state.cluster().stores().all(), settings.places(), state.cluster().now())) {
+            return Optional.empty();
+        }
+        DrOutlook outlook =
+                DrOutlook.of(
+                        state.cluster().stores().all(),
+                        state.cluster().rules().all(),
+                        settings.places(),
+                        state.cluster().now());
+        return DrAutoSync.next(
+                status.get(),
+                outlook,
+                settings.places(),
+                store -> knows(store, status.get()),
+                () -> recovery.look(state.cluster().regions()),
+                now);
+    }
+
+    private void follow(DrStatus status) {
+        long recovering = status.state() == DrState.SYNC_RECOVER ? status.id() : 0;
+        if (recovery.statusId() != recovering) {
+            recovery = new DrRecovery(recovering);
+        }
+    }
+
+    private boolean knows(long store, DrStatus status) {
+        StoreDRAutoSyncStatus reported = stores.get(store);
+        return reported != null
+                && reported.getState() == wire(status.state())
+                && reported.getStateId() == status.id();
+    }
+
+    private void enter(DrAutoSync.Move move) {
+        entering =
+                ids.allocateIds(1)
+                        .thenCompose(id -> cluster.change(state -> entered(move, id)))
+                        .handle(
+                                (done, failure) -> {
+                                    if (failure == null) {
+                                        LOG.info("replication state={} begins", move.to().text());
+                                    } else {
+                                        LOG.warn(
+                                                "replication state={} not entered: {}",
+                                                move.to().text(),
+                                                failure.toString());
+                                    }
+                                    return null;
+                                });
+    }
+
+    private Change<Void> entered(DrAutoSync.Move move, long id) {
+        DrStatus status =
+                new DrStatus(move.to(), id, wallMillis.getAsLong(), move.availableStores());
+        follow(status);
+        return new Change.Writes().put(DrRecord.PATH, DrRecord.encode(status)).answer(null);
+    }
+}

@@ -1,0 +1,51 @@
+package org.pdtoolkit.cluster.resource;
+
+/**
+ * What a client asks for, in tokens a second: a moving average in which half of the weight is five
+ * seconds old.
+ */
+final class Demand {
+    private static final double HALF_LIFE_SECONDS = 5;
+
+    /** Less than that counts as nothing. */
+    private static final double RATE_MIN = 1;
+
+    private static final double MILLIS_PER_SECOND = 1_000;
+
+    private long lastMillis = Long.MIN_VALUE;
+    private double rate;
+    private boolean known;
+
+    void asked(double tokens, long nowMillis) {
+        long before = lastMillis;
+        lastMillis = nowMillis;
+        if (before == Long.MIN_VALUE || nowMillis <= before) {
+            return;
+        }
+        double seconds = (nowMillis - before) / MILLIS_PER_SECOND;
+        double now = Math.max(0, tokens) / seconds;
+        if (!known) {
+            known = true;
+            rate = now;
+            return;
+        }
+        double weightOfOld = Math.pow(0.5, seconds / HALF_LIFE_SECONDS);
+        rate = weightOfOld * rate + (1 - weightOfOld) * now;
+        if (rate < RATE_MIN) {
+            rate = 0;
+        }
+    }
+
+    long lastRequestMillis() {
+        return lastMillis;
+    }
+
+    /** False until two requests have come. */
+    boolean known() {
+        return known;
+    }
+
+    double tokensPerSecond() {
+        return rate;
+    }
+}

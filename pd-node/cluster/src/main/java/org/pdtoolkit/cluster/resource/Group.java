@@ -1,0 +1,289 @@
+package org.pdtoolkit.cluster.resource;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.resource_manager.Consumption;
+import org.pdtoolkit.wire.resource_manager.GroupMode;
+import org.pdtoolkit.wire.resource_manager.GroupRequestUnitSettings;
+import org.pdtoolkit.wire.resource_manager.KeyspaceIDValue;
+import org.pdtoolkit.wire.resource_manager.ResourceGroup;
+import org.pdtoolkit.wire.resource_manager.TokenBucket;
+import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
+
+/**
+ * One group on the leader: its settings, its tokens, and what its users have consumed.
+ *
+ * <p>Thread: safe.
+ */
+final class Group {
+    static final int PRIORITY_MAX = 16;
+
+    private static final int PRIORITY_MIDDLE = 8;
+    private static final int NAME_MAX = 32;
+    private static final int BYTES_MAX = 4_096;
+    private static final int RATE_UNLIMITED = Integer.MAX_VALUE;
+
+    private final GroupTokens tokens;
+    private final Consumption.Builder consumption;
+
+    /** Without tokens and statistics. */
+    private ResourceGroup settings;
+
+    /** Whether tokens or statistics have changed since they were saved. */
+    private boolean used;
+
+    private Group(ResourceGroup settings, double tokens, Consumption consumption) {
+        this.settings = settings;
+        this.tokens = new GroupTokens(limit(settings), tokens);
+        this.consumption = consumption.toBuilder();
+    }
+
+    /** The group that everybody is in: no limit. */
+    static ResourceGroup defaultSettings() {
+        return ResourceGroup.newBuilder()
+                .setName(GroupId.DEFAULT)
+                .setMode(GroupMode.RUMode)
+                .setPriority(PRIORITY_MIDDLE)
+                .setRUSettings(
+                        GroupRequestUnitSettings.newBuilder()
+                                .setRU(
+                                        TokenBucket.newBuilder()
+                                                .setSettings(
+                                                        TokenLimitSettings.newBuilder()
+                                                                .setFillRate(RATE_UNLIMITED)
+                                                                .setBurstLimit(
+                                                                        TokenLimit.UNLIMITED))))
+                .build();
+    }
+
+    /**
+     * A new group as a client describes it.
+     *
+     * @throws Refusal the description makes no sense
+     */
+    static Group of(GroupId id, ResourceGroup message) {
+        checkContent(message);
+        return checked(id, message);
+    }
+
+    /**
+     * Parses stored settings, which may predate the checks on numbers and size.
+     *
+     * @throws IllegalArgumentException the record is not that of a valid group with this id
+     */
+    static Group parse(GroupId id, Bytes record) {
+        try {
+            return checked(
+                    id, TokenAmounts.sanitized(ResourceGroup.parseFrom(record.asByteBuffer())));
+        } catch (InvalidProtocolBufferException | Refusal e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static void checkContent(ResourceGroup message) {
+        if (message.getSerializedSize() > BYTES_MAX) {
+            throw new Refusal(
+                    DataErrors.RESOURCE_GROUP_TOO_LARGE, message.getSerializedSize(), BYTES_MAX);
+        }
+        TokenAmounts.check(message);
+    }
+
+    private static Group checked(GroupId id, ResourceGroup message) {
+        String name = message.getName();
+        // An unpaired surrogate would be stored under another group's key.
+        if (name.isEmpty()
+                || name.length() > NAME_MAX
+                || !Bytes.utf8(name).toUtf8().equals(id.name())) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
+        }
+        if (Integer.compareUnsigned(message.getPriority(), PRIORITY_MAX) > 0) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group priority");
+        }
+        if (message.getMode() != GroupMode.RUMode) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group mode");
+        }
+        return new Group(
+                withoutState(id, message),
+                message.getRUSettings().getRU().getTokens(),
+                message.getRUStats());
+    }
+
+    private static ResourceGroup withoutState(GroupId id, ResourceGroup message) {
+        ResourceGroup.Builder settings = message.toBuilder().clearRUStats().setKeyspaceId(of(id));
+        GroupRequestUnitSettings.Builder units = settings.getRUSettingsBuilder();
+        if (units.getRU().hasSettings()) {
+            units.getRUBuilder().clearTokens();
+        } else {
+            units.clearRU();
+        }
+        return settings.build();
+    }
+
+    static KeyspaceIDValue of(GroupId id) {
+        return KeyspaceIDValue.newBuilder().setValue((int) id.keyspace()).build();
+    }
+
+    private static TokenLimit limit(ResourceGroup settings) {
+        TokenLimitSettings limit = settings.getRUSettings().getRU().getSettings();
+        double fillRate = limit.getFillRate();
+        return new TokenLimit(fillRate < 0 ? Long.MAX_VALUE : fillRate, limit.getBurstLimit());
+    }
+
+    /**
+     * The group as clients see it.
+     *
+     * @param statistics whether consumption is wanted
+     */
+    synchronized ResourceGroup message(boolean statistics) {
+        return message(settings, statistics);
+    }
+
+    private ResourceGroup message(ResourceGroup shown, boolean statistics) {
+        ResourceGroup.Builder message = shown.toBuilder();
+        if (limited(shown)) {
+            TokenBucket.Builder bucket = message.getRUSettingsBuilder().getRUBuilder();
+            bucket.setTokens(tokens.tokens());
+            if (bucket.getSettings().getFillRate() == 0) {
+                // Nobody can work at a rate of 0, so a group that begins gets another.
+                bucket.getSettingsBuilder().setFillRate((long) tokens.limit().fillRate());
+            }
+        }
+        if (statistics) {
+            message.setRUStats(consumption);
+        }
+        return message.build();
+    }
+
+    /** Whether a group has a rate at all; without one it gets no tokens. */
+    private static boolean limited(ResourceGroup group) {
+        return group.getRUSettings().hasRU();
+    }
+
+    /** What is stored when the settings are to be changed. */
+    synchronized ResourceGroup record(ResourceGroup next) {
+        return message(next, true);
+    }
+
+    /**
+     * The settings that a change would lead to.
+     *
+     * @throws Refusal the change makes no sense
+     */
+    synchronized ResourceGroup changed(GroupId id, ResourceGroup change) {
+        checkContent(change);
+        if (change.getMode() != settings.getMode()) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_MODE_FIXED);
+        }
+        if (Integer.compareUnsigned(change.getPriority(), PRIORITY_MAX) > 0) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_PRIORITY);
+        }
+        if (!change.hasRUSettings()) {
+            throw new Refusal(DataErrors.RESOURCE_GROUP_WITHOUT_RU);
+        }
+        ResourceGroup.Builder next = withoutState(id, change).toBuilder();
+        if (!change.getRUSettings().getRU().hasSettings()) {
+            next.setRUSettings(settings.getRUSettings());
+        }
+        return next.build();
+    }
+
+    /**
+     * Takes over changed settings.
+     *
+     * @param next what {@link #changed} has made of {@code change}
+     */
+    synchronized void change(ResourceGroup next, ResourceGroup change) {
+        settings = next;
+        TokenBucket bucket = change.getRUSettings().getRU();
+        if (bucket.hasSettings()) {
+            tokens.limit(limit(next));
+        }
+        tokens.add(bucket.getTokens());
+    }
+
+    /**
+     * @param service what the group's keyspace may get
+     * @return null when the group has no rate
+     */
+    synchronized Grant request(
+            long client,
+            double wanted,
+            long periodMillis,
+            ServiceLimit service,
+            ClientBudget budget,
+            long nowMillis) {
+        if (!limited(settings)) {
+            return null;
+        }
+        used = true;
+        double rate = service.rate();
+        if (rate == 0) {
+            tokens.share(null);
+        } else if (!tokens.shared() && tokens.limit().burst() < 0) {
+            // A client without a limit would not ask again.
+            tokens.share(new ServiceShares.Share(ServiceShares.OWN, (long) rate));
+        }
+        int clients = tokens.clientCount();
+        Grant grant = tokens.request(client, wanted, periodMillis, nowMillis);
+        if (tokens.clientCount() > clients && !budget.admit(tokens.clientCount())) {
+            tokens.evictClientOtherThan(client);
+        }
+        Grant given = service.limited(grant, nowMillis);
+        if (given.tokens() < grant.tokens()) {
+            tokens.giveBack(grant.tokens() - given.tokens());
+        }
+        return given;
+    }
+
+    /** Forgets silent clients, and returns how many remain. */
+    synchronized int expireClients(long nowMillis) {
+        tokens.expireClients(nowMillis);
+        return tokens.clientCount();
+    }
+
+    /** Null when the group has no rate. */
+    synchronized ServiceShares.Wish wish() {
+        return limited(settings)
+                ? new ServiceShares.Wish(settings.getPriority(), tokens.limit(), tokens.demand())
+                : null;
+    }
+
+    synchronized void share(ServiceShares.Share share) {
+        tokens.share(share);
+    }
+
+    synchronized void consumed(Consumption more) {
+        for (FieldDescriptor field : more.getAllFields().keySet()) {
+            consumption.setField(field, sum(consumption.getField(field), more.getField(field)));
+            used = true;
+        }
+    }
+
+    /** Adds to a counter. Ignores NaN, infinite and negative amounts, and does not overflow. */
+    private static Object sum(Object total, Object more) {
+        if (total instanceof Double amount) {
+            return TokenAmounts.quantity(amount + TokenAmounts.quantity((Double) more));
+        }
+        long sum = (Long) total + Math.max(0, (Long) more);
+        return sum < 0 ? Long.MAX_VALUE : sum;
+    }
+
+    synchronized void restore(SavedState state) {
+        tokens.restore(state.tokens());
+        consumption.clear().mergeFrom(TokenAmounts.sanitized(state.consumption()));
+    }
+
+    synchronized SavedState state() {
+        return new SavedState(tokens.saved(), consumption.build());
+    }
+
+    /** Whether there is something new to save; false until there is again. */
+    synchronized boolean takeUsed() {
+        boolean result = used;
+        used = false;
+        return result;
+    }
+}

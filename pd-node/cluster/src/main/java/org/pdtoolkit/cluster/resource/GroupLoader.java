@@ -1,0 +1,84 @@
+package org.pdtoolkit.cluster.resource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.StoreSnapshot;
+
+/** Loads resource groups and service limits, skipping the records that cannot be parsed. */
+record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
+    private static final Logger LOG = LogManager.getLogger(GroupLoader.class);
+
+    void loadGroups(Map<GroupId, Group> into) {
+        for (String prefix : List.of(GroupId.SETTINGS, GroupId.KEYSPACE_SETTINGS)) {
+            load(
+                    prefix,
+                    "create the resource group again, or delete it",
+                    pair -> {
+                        GroupId id = GroupId.ofKey(prefix, pair.key().toUtf8());
+                        requireKey(id.settingsKey(), pair);
+                        Group group = Group.parse(id, pair.value());
+                        restore(group, store.get(id.statesKey()));
+                        into.put(id, group);
+                    });
+        }
+    }
+
+    /** Tokens and statistics are saved again after the group's next use. */
+    private static void restore(Group group, KeyValue state) {
+        try {
+            if (state != null) {
+                group.restore(SavedState.decode(state.value()));
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.warn(
+                    "ignoring unreadable resource group state: key={} reason={}",
+                    state.key(),
+                    e.getMessage());
+        }
+    }
+
+    void loadLimits(Map<Long, ServiceLimit> into, long nowMillis) {
+        load(
+                GroupId.SERVICE_LIMITS,
+                "the keyspace has no service limit until one is set again",
+                pair -> {
+                    long keyspace =
+                            Long.parseLong(
+                                    pair.key().toUtf8().substring(GroupId.SERVICE_LIMITS.length()));
+                    requireKey(GroupId.serviceLimitKey(keyspace), pair);
+                    double rate = Double.parseDouble(pair.value().toUtf8());
+                    if (!Double.isFinite(rate) || rate < 0) {
+                        throw new IllegalArgumentException("not a rate: " + rate);
+                    }
+                    into.put(keyspace, new ServiceLimit(TokenAmounts.quantity(rate), nowMillis));
+                });
+    }
+
+    /** Rejects keys that only decode to a valid one, such as those that are not UTF-8. */
+    private static void requireKey(Bytes expected, KeyValue pair) {
+        if (!expected.equals(pair.key())) {
+            throw new IllegalArgumentException("malformed key, which only etcdctl can delete");
+        }
+    }
+
+    private void load(String prefix, String remedy, Consumer<KeyValue> parser) {
+        KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
+        unreadable.remove(keys);
+        store.forEach(
+                keys,
+                pair -> {
+                    try {
+                        parser.accept(pair);
+                    } catch (IllegalArgumentException e) {
+                        unreadable.add(pair.key(), e.getMessage() + "; " + remedy);
+                    }
+                });
+    }
+}

@@ -1,0 +1,274 @@
+package org.pdtoolkit.cluster.resource;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The tokens of one group, and how its clients share them: each gets an even part, and what some
+ * leave over goes to those that need more.
+ *
+ * <p>Pure: the time comes with the calls. Not thread-safe.
+ *
+ * <p>Source: {@code GroupTokenBucket} in PD's {@code
+ * pkg/mcs/resourcemanager/server/token_buckets.go}.
+ */
+final class GroupTokens {
+    private static final double FIRST_TOKENS = 100_000;
+    private static final double FILL_RATE_DEFAULT = 10_000;
+    private static final long CLIENT_FORGOTTEN_MILLIS = 10 * 60 * 1_000;
+    private static final double MILLIS_PER_SECOND = 1_000;
+
+    private static final ServiceShares.Share NO_SHARE =
+            new ServiceShares.Share(ServiceShares.OWN, ServiceShares.OWN);
+
+    /** Those that need tokens. */
+    private final Map<Long, ClientTokens> clients = new TreeMap<>();
+
+    private final Map<Long, Demand> demands = new TreeMap<>();
+    private TokenLimit limit;
+
+    /** Instead of {@link #limit}, where it is not {@link ServiceShares#OWN}. */
+    private ServiceShares.Share share = NO_SHARE;
+
+    private double tokens;
+    private long filledMillis;
+    private boolean started;
+    private boolean limitChanged;
+
+    /** What clients had beyond their part when the parts were made anew; it is shared out again. */
+    private double surplus;
+
+    /**
+     * What of it is stored.
+     *
+     * @param started whether the first request has come; the others mean nothing before
+     */
+    record Saved(double tokens, long filledMillis, boolean started) {}
+
+    GroupTokens(TokenLimit limit, double tokens) {
+        this.limit = limit;
+        this.tokens = tokens;
+    }
+
+    double tokens() {
+        return tokens;
+    }
+
+    TokenLimit limit() {
+        return limit;
+    }
+
+    Saved saved() {
+        return new Saved(tokens, filledMillis, started);
+    }
+
+    void restore(Saved saved) {
+        tokens = TokenAmounts.balance(saved.tokens());
+        filledMillis = saved.filledMillis();
+        started = saved.started();
+    }
+
+    /** Sets another limit; debts under the old one are forgiven. */
+    void limit(TokenLimit newLimit) {
+        limit = newLimit;
+        limitChanged = true;
+    }
+
+    /** What the keyspace leaves to this group; null: as much as it wants. */
+    void share(ServiceShares.Share newShare) {
+        share = newShare == null ? NO_SHARE : newShare;
+    }
+
+    boolean shared() {
+        return share != NO_SHARE;
+    }
+
+    /** What the clients ask for in a second. */
+    double demand() {
+        return demands.values().stream().mapToDouble(Demand::tokensPerSecond).sum();
+    }
+
+    private TokenLimit current() {
+        return share == NO_SHARE
+                ? limit
+                : new TokenLimit(
+                        share.fillRate() < 0 ? limit.fillRate() : share.fillRate(),
+                        share.burst() < 0 ? limit.burst() : share.burst());
+    }
+
+    void add(double more) {
+        tokens = TokenAmounts.balance(tokens + more);
+    }
+
+    /** Tokens that were granted and then not given, for later. */
+    void giveBack(double granted) {
+        if (current().burst() > 0) {
+            surplus += granted;
+        }
+    }
+
+    /**
+     * Gives tokens to a client.
+     *
+     * @param wanted 0 when the client needs none: its part goes to the others
+     * @param periodMillis when the client means to ask again
+     */
+    Grant request(long client, double wanted, long periodMillis, long nowMillis) {
+        double fresh = fill(nowMillis);
+        if (limitChanged && tokens <= 0) {
+            limitChanged = false;
+            fresh = 0;
+            tokens = 0;
+            clients.values().forEach(other -> other.tokens = 0);
+        }
+        ClientTokens asking = asking(client, wanted, nowMillis);
+        share(fresh);
+        if (asking == null) {
+            return new Grant(0, current().burst(), 0);
+        }
+        double before = asking.tokens;
+        Grant grant = asking.take(wanted, periodMillis);
+        add(asking.tokens - before);
+        return grant;
+    }
+
+    /** Lets the time since the last request work; how many tokens came of it. */
+    private double fill(long nowMillis) {
+        if (!started) {
+            start(nowMillis);
+            return 0;
+        }
+        TokenLimit now = current();
+        if (now.burst() <= 0) {
+            return 0;
+        }
+        double fresh = 0;
+        if (nowMillis > filledMillis) {
+            double seconds = (nowMillis - filledMillis) / MILLIS_PER_SECOND;
+            fresh = now.fillRate() * seconds + surplus;
+            surplus = 0;
+            tokens += fresh;
+        }
+        if (tokens > now.burst()) {
+            fresh -= tokens - now.burst();
+            tokens = now.burst();
+        }
+        filledMillis = nowMillis;
+        return fresh;
+    }
+
+    private void start(long nowMillis) {
+        if (limit.fillRate() == 0) {
+            limit = new TokenLimit(FILL_RATE_DEFAULT, limit.burst());
+        }
+        if (limit.burst() > 0) {
+            tokens = Math.max(tokens, FIRST_TOKENS);
+        }
+        filledMillis = nowMillis;
+        started = true;
+    }
+
+    int clientCount() {
+        return demands.size();
+    }
+
+    /** Forgets clients that have been silent for ten minutes. */
+    void expireClients(long nowMillis) {
+        long longAgo = nowMillis - CLIENT_FORGOTTEN_MILLIS;
+        if (demands.values().removeIf(demand -> demand.lastRequestMillis() <= longAgo)) {
+            clients.keySet().retainAll(demands.keySet());
+        }
+    }
+
+    /** Forgets the client that has been silent for longest; the group keeps that client's debt. */
+    void evictClientOtherThan(long kept) {
+        demands.entrySet().stream()
+                .filter(client -> client.getKey() != kept)
+                .min(Comparator.comparingLong(client -> client.getValue().lastRequestMillis()))
+                .map(Map.Entry::getKey)
+                .ifPresent(
+                        id -> {
+                            demands.remove(id);
+                            clients.remove(id);
+                        });
+    }
+
+    /** Returns the requesting client, or null if it needs no tokens. */
+    private ClientTokens asking(long id, double wanted, long nowMillis) {
+        expireClients(nowMillis);
+        demands.computeIfAbsent(id, unknown -> new Demand()).asked(wanted, nowMillis);
+        if (wanted == 0) {
+            clients.remove(id);
+            return null;
+        }
+        return clients.computeIfAbsent(id, unknown -> new ClientTokens());
+    }
+
+    private void share(double fresh) {
+        if (clients.isEmpty()) {
+            return;
+        }
+        TokenLimit now = current();
+        if (!now.counted()) {
+            double part = now.fillRate() / clients.size();
+            clients.values().forEach(client -> client.limit(part, now.burst()));
+            return;
+        }
+        TokenLimit plain = now.plain();
+        if (plain.fillRate() == 0) {
+            tokens = 0;
+            surplus = 0;
+        }
+        if (clients.size() == 1) {
+            ClientTokens only = clients.values().iterator().next();
+            only.tokens = tokens;
+            only.limit(plain.fillRate(), plain.burst());
+            return;
+        }
+        Map<Long, Double> rates = rates(plain.fillRate());
+        clients.forEach((id, client) -> share(client, rates.get(id), plain, fresh));
+    }
+
+    private void share(ClientTokens client, double rate, TokenLimit plain, double fresh) {
+        double part = plain.fillRate() == 0 ? 0 : rate / plain.fillRate();
+        double burst = plain.burst() * part;
+        double more = fresh * part;
+        if (burst > 0 && client.tokens > burst) {
+            double over = client.tokens - burst;
+            surplus += over;
+            tokens -= over;
+            more -= over;
+        }
+        client.tokens += more;
+        client.limit(rate, (long) burst);
+    }
+
+    /** How the fill rate is divided. The sum is the whole. */
+    private Map<Long, Double> rates(double whole) {
+        double even = whole / clients.size();
+        Map<Long, Double> rates = new TreeMap<>();
+        Map<Long, Double> wishes = new TreeMap<>();
+        double left = whole;
+        double wished = 0;
+        for (long id : clients.keySet()) {
+            Demand demand = demands.get(id);
+            double rate = demand.known() ? Math.min(demand.tokensPerSecond(), even) : even;
+            double wish = demand.tokensPerSecond() - rate;
+            if (wish > 0) {
+                wishes.put(id, wish);
+                wished += wish;
+            }
+            rates.put(id, rate);
+            left -= rate;
+        }
+        for (Map.Entry<Long, Double> rate : rates.entrySet()) {
+            double more =
+                    wishes.isEmpty()
+                            ? left / clients.size()
+                            : left * wishes.getOrDefault(rate.getKey(), 0.0) / wished;
+            rate.setValue(rate.getValue() + Math.max(0, more));
+        }
+        return rates;
+    }
+}

@@ -1,0 +1,76 @@
+package org.pdtoolkit.cluster.resource;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.util.Map;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.resource_manager.TokenBucket;
+
+/**
+ * Keeps token counts, rates and consumption finite. One NaN would spread to every client of a
+ * group, and cannot be written as JSON.
+ */
+final class TokenAmounts {
+    /** Above any 64-bit fill rate, and small enough that sums and products stay finite. */
+    static final double MAX = 1e20;
+
+    private static final FieldDescriptor BALANCE =
+            TokenBucket.getDescriptor().findFieldByNumber(TokenBucket.TOKENS_FIELD_NUMBER);
+
+    private TokenAmounts() {}
+
+    /**
+     * Returns a usable quantity: 0 for NaN, infinities and negative numbers, at most the maximum.
+     */
+    static double quantity(double value) {
+        return Math.max(0, balance(value));
+    }
+
+    /** Like {@link #quantity} for a bucket's balance, which is negative while tokens are owed. */
+    static double balance(double value) {
+        return Double.isFinite(value) ? Math.max(-MAX, Math.min(MAX, value)) : 0;
+    }
+
+    /**
+     * @throws Refusal the value is out of range
+     */
+    static void check(String name, double value, double min) {
+        if (!(value >= min && value <= MAX)) {
+            throw new Refusal(DataErrors.TOKEN_AMOUNT_INVALID, name, value, min, MAX);
+        }
+    }
+
+    /**
+     * Checks every floating-point field of a resource group.
+     *
+     * @throws Refusal a value is out of range
+     */
+    static void check(Message message) {
+        for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+            if (field.getValue() instanceof Message inner) {
+                check(inner);
+            } else if (field.getValue() instanceof Double value) {
+                check(field.getKey().getName(), value, field.getKey().equals(BALANCE) ? -MAX : 0);
+            }
+        }
+    }
+
+    /** Replaces the values that {@link #check} rejects; older versions have stored them. */
+    @SuppressWarnings("unchecked")
+    static <M extends Message> M sanitized(M message) {
+        Message.Builder result = message.toBuilder();
+        message.getAllFields()
+                .forEach(
+                        (field, value) -> {
+                            if (value instanceof Message inner) {
+                                result.setField(field, sanitized(inner));
+                            } else if (value instanceof Double number) {
+                                result.setField(
+                                        field,
+                                        field.equals(BALANCE) ? balance(number) : quantity(number));
+                            }
+                        });
+        return (M) result.build();
+    }
+}

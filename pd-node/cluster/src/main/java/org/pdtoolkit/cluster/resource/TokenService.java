@@ -1,0 +1,118 @@
+package org.pdtoolkit.cluster.resource;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.resource_manager.GrantedRUTokenBucket;
+import org.pdtoolkit.wire.resource_manager.RequestUnitItem;
+import org.pdtoolkit.wire.resource_manager.RequestUnitType;
+import org.pdtoolkit.wire.resource_manager.TokenBucket;
+import org.pdtoolkit.wire.resource_manager.TokenBucketRequest;
+import org.pdtoolkit.wire.resource_manager.TokenBucketResponse;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
+import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
+
+/**
+ * Gives tokens to TiDB servers and takes in what they have used.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class TokenService {
+    /** Clients send 5 s. A client may borrow the tokens of its whole period. */
+    private static final long PERIOD_MILLIS_MAX = 60_000;
+
+    /** Clients send one; each costs time in proportion to the clients of the group. */
+    private static final int GROUP_REQUESTS_MAX = 64;
+
+    private final ResourceGroups groups;
+
+    public TokenService(ResourceGroups groups) {
+        this.groups = groups;
+    }
+
+    /**
+     * Responds for every group that exists, in the order of the request. An amount that is NaN,
+     * infinite or negative counts as 0: an error would end the stream for all the client's groups.
+     *
+     * @throws Refusal a part of it contradicts itself
+     */
+    public TokenBucketsResponse answer(TokenBucketsRequest request) {
+        checkRepetitions(request);
+        TokenBucketsResponse.Builder response = TokenBucketsResponse.newBuilder();
+        for (TokenBucketRequest item : request.getRequestsList()) {
+            GroupId id = id(item);
+            Group group = groups.find(id);
+            if (group == null) {
+                continue;
+            }
+            if (item.getIsBackground() && item.getIsTiflash()) {
+                throw new Refusal(DataErrors.BACKGROUND_TIFLASH);
+            }
+            group.consumed(item.getConsumptionSinceLastRequest());
+            if (!item.getIsBackground()) {
+                response.addResponses(granted(id, group, item, request));
+            }
+        }
+        return response.build();
+    }
+
+    private static GroupId id(TokenBucketRequest item) {
+        return new GroupId(
+                GroupId.keyspaceOf(item.hasKeyspaceId(), item.getKeyspaceId()),
+                item.getResourceGroupName());
+    }
+
+    private static void checkRepetitions(TokenBucketsRequest request) {
+        Map<GroupId, Integer> counts = new HashMap<>();
+        for (TokenBucketRequest item : request.getRequestsList()) {
+            int count = counts.merge(id(item), item.getRuItems().getRequestRUCount(), Integer::sum);
+            if (count > GROUP_REQUESTS_MAX) {
+                throw new Refusal(
+                        DataErrors.TOKEN_AMOUNT_INVALID,
+                        "number of requests for one group",
+                        count,
+                        0,
+                        GROUP_REQUESTS_MAX);
+            }
+        }
+    }
+
+    private TokenBucketResponse granted(
+            GroupId id, Group group, TokenBucketRequest item, TokenBucketsRequest request) {
+        TokenBucketResponse.Builder response =
+                TokenBucketResponse.newBuilder()
+                        .setResourceGroupName(id.name())
+                        .setKeyspaceId(Group.of(id));
+        long period = request.getTargetRequestPeriodMs();
+        for (RequestUnitItem wanted : item.getRuItems().getRequestRUList()) {
+            Grant grant =
+                    wanted.getType() != RequestUnitType.RU
+                            ? null
+                            : group.request(
+                                    request.getClientUniqueId(),
+                                    TokenAmounts.quantity(wanted.getValue()),
+                                    period < 0 || period > PERIOD_MILLIS_MAX
+                                            ? PERIOD_MILLIS_MAX
+                                            : period,
+                                    groups.serviceLimit(id.keyspace()),
+                                    groups.clientBudget(),
+                                    groups.nowMillis());
+            if (grant != null) {
+                response.addGrantedRUTokens(message(grant));
+            }
+        }
+        return response.build();
+    }
+
+    private static GrantedRUTokenBucket message(Grant grant) {
+        TokenLimitSettings limit =
+                TokenLimitSettings.newBuilder().setBurstLimit(grant.burst()).build();
+        return GrantedRUTokenBucket.newBuilder()
+                .setGrantedTokens(
+                        TokenBucket.newBuilder().setTokens(grant.tokens()).setSettings(limit))
+                .setTrickleTimeMs(grant.trickleMillis())
+                .build();
+    }
+}

@@ -1,0 +1,106 @@
+package org.pdtoolkit.cluster.rule;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.StoredJson;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Loads and writes region label rules. A record that cannot be read stops checkers and schedulers
+ * until it is overwritten or deleted, because it may forbid merges or moves.
+ */
+public final class LabelRecords implements RecordReader {
+    /** Prefix of the rules, JSON, by id. */
+    public static final String RULES = "region_label/";
+
+    private final LongSupplier wallMillis;
+
+    /**
+     * @param wallMillis unix time; the start of a TTL that has no {@code start_at}
+     */
+    public LabelRecords(LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
+    }
+
+    @Override
+    public List<String> paths() {
+        return List.of(RULES);
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        rule(path, value);
+    }
+
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Cluster cluster = into.cluster();
+        List<String> gone = new ArrayList<>();
+        List<LabelRule> set = new ArrayList<>();
+        for (String path : changed) {
+            LabelRule rule = StoredJson.orReport(cluster, path, records.get(path), this::rule);
+            if (rule == null) {
+                gone.add(path.substring(RULES.length()));
+            } else {
+                set.add(rule);
+            }
+        }
+        cluster.labels(cluster.labels().with(gone, set));
+    }
+
+    private LabelRule rule(String path, Bytes record) {
+        LabelRule rule = LabelForm.input(StoredJson.object(record)).stored(wallMillis.getAsLong());
+        StoredJson.requirePath(path, RULES + rule.id());
+        return rule;
+    }
+
+    /**
+     * Adds the writes that delete some rules and set others; a rule that is in both is set.
+     *
+     * @throws RuleRefused if a limit would be exceeded
+     */
+    public static Change.Writes write(
+            Cluster cluster,
+            Collection<String> deleted,
+            Collection<LabelRule> set,
+            Change.Writes writes) {
+        cluster.labels().checkLimits(deleted, set);
+        for (String id : deleted) {
+            if (exists(cluster, id)) {
+                writes.delete(RULES + id);
+            }
+        }
+        set.forEach(rule -> put(rule, writes));
+        return writes;
+    }
+
+    /** Returns whether a rule is stored, even if it cannot be read. */
+    public static boolean exists(Cluster cluster, String id) {
+        return cluster.labels().get(id) != null || cluster.failures().isInvalid(RULES + id);
+    }
+
+    /** Adds the writes that remove expired labels, and the rules that have no other label. */
+    public static void removeExpired(Cluster cluster, Change.Writes writes) {
+        long now = cluster.unix();
+        for (LabelRule rule : cluster.labels().expired(now)) {
+            rule.at(now)
+                    .ifPresentOrElse(
+                            left -> put(left, writes), () -> writes.delete(RULES + rule.id()));
+        }
+    }
+
+    private static void put(LabelRule rule, Change.Writes writes) {
+        writes.put(RULES + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
+    }
+}

@@ -1,0 +1,196 @@
+package org.pdtoolkit.cluster.rule;
+
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.StoredJson;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleChange;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleLimits;
+import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Loads and writes placement rules and their groups, each time only those that change. As long as
+ * no rule is stored, the default rule applies, which follows the replication settings.
+ *
+ * <p>A record that cannot be read stops checkers and schedulers until it is overwritten or deleted:
+ * by the remaining rules, the peers that it asks for would be removed.
+ */
+public final class RuleRecords implements RecordReader {
+    /** Prefix of the rules, JSON, by their group and id in hex with a hyphen between them. */
+    private static final String RULES = "rules/";
+
+    /** Prefix of the groups that are more than a name, JSON, by id. */
+    private static final String GROUPS = "rule_group/";
+
+    private static final String DEFAULT_RULE = path(RuleSet.STANDARD_RULE);
+
+    @Override
+    public List<String> paths() {
+        return List.of(RULES, GROUPS, Records.CONFIG);
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(RULES)) {
+            rule(path, value);
+        } else if (path.startsWith(GROUPS)) {
+            group(path, value);
+        }
+    }
+
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Cluster cluster = into.cluster();
+        Set<String> paths = new TreeSet<>(changed);
+        paths.remove(Records.CONFIG);
+        int stored = records.under(RULES).size();
+        if (stored == 0 && paths.isEmpty()) {
+            return;
+        }
+        // A request validates its own change. What no request has seen is validated here.
+        boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(RULES);
+        // In memory the default rule has followed the settings, but what is stored wins.
+        paths.add(DEFAULT_RULE);
+        Map<Rule.Key, Rule> rules = new TreeMap<>();
+        Map<String, RuleGroup> groups = new HashMap<>();
+        for (String path : paths) {
+            Bytes record = records.get(path);
+            if (path.startsWith(GROUPS)) {
+                String id = path.substring(GROUPS.length());
+                RuleGroup group = StoredJson.orReport(cluster, path, record, RuleRecords::group);
+                groups.put(id, group == null ? RuleGroup.plain(id) : group);
+                unchecked |= group == null && cluster.rules().groupOrPlain(id).plain();
+            } else {
+                Rule.Key key = key(path);
+                Rule rule = StoredJson.orReport(cluster, path, record, RuleRecords::rule);
+                rules.put(key, rule);
+                unchecked |=
+                        rule == null
+                                && changed.contains(path)
+                                && cluster.rules().get(key.groupId(), key.id()) == null;
+            }
+        }
+        if (stored == 0) {
+            rules.put(RuleSet.STANDARD_RULE, RuleSet.standardRule(cluster.settings()));
+        }
+        cluster.rules(cluster.rules().with(rules, groups));
+        if (unchecked) {
+            reportInvalidSet(cluster);
+        }
+    }
+
+    /** Reports rules that are invalid together. Only the regions in that range are affected. */
+    private static void reportInvalidSet(Cluster cluster) {
+        try {
+            // While a record is unreadable, it is the cause and has its own report.
+            if (!cluster.failures().blocksScheduling()) {
+                cluster.rules().validate();
+            }
+            cluster.failures().corrected(RULES);
+        } catch (RuleRefused e) {
+            String effect = "; regions there are not scheduled until the rules are corrected";
+            cluster.failures().invalidRecord(RULES, e.getMessage() + effect);
+        }
+    }
+
+    private static Rule rule(String path, Bytes record) {
+        Rule rule = RuleForm.input(StoredJson.object(record)).stored();
+        StoredJson.requirePath(path, path(rule.key()));
+        return rule;
+    }
+
+    private static RuleGroup group(String path, Bytes record) {
+        RuleGroup group = RuleForm.group(StoredJson.object(record));
+        String id = RuleLimits.wellFormed(group.id());
+        StoredJson.requirePath(path, GROUPS + id);
+        return new RuleGroup(id, group.index(), group.override());
+    }
+
+    /** Starts a change of the rules that can also overwrite and delete unreadable records. */
+    static RuleChange change(Cluster cluster) {
+        Set<Rule.Key> rules = new TreeSet<>();
+        Set<String> groups = new TreeSet<>();
+        for (Failures.InvalidRecord record : cluster.failures().invalidRecords()) {
+            if (record.blocksScheduling() && record.path().startsWith(RULES)) {
+                rules.add(key(record.path()));
+            } else if (record.path().startsWith(GROUPS)) {
+                groups.add(record.path().substring(GROUPS.length()));
+            }
+        }
+        return cluster.rules().change(rules, groups);
+    }
+
+    /** Adds the writes for a set that {@link RuleChange#done} has made of the stored one. */
+    public static void write(RuleSet changed, Records records, Change.Writes writes) {
+        Set<Rule.Key> keys = new TreeSet<>(changed.editedRules());
+        if (records.under(RULES).isEmpty()) {
+            keys.add(RuleSet.STANDARD_RULE);
+        }
+        for (Rule.Key key : keys) {
+            Rule rule = changed.get(key.groupId(), key.id());
+            write(path(key), rule == null ? null : RuleForm.toJson(rule), records, writes);
+        }
+        for (String id : changed.editedGroups()) {
+            RuleGroup group = changed.groupOrPlain(id);
+            write(GROUPS + id, group.plain() ? null : RuleForm.toJson(group), records, writes);
+        }
+    }
+
+    /**
+     * @param json null to delete the record
+     */
+    private static void write(String path, Object json, Records records, Change.Writes writes) {
+        Bytes stored = records.get(path);
+        if (json != null) {
+            Bytes value = JsonTree.encode(json);
+            if (!value.equals(stored)) {
+                writes.put(path, value);
+            }
+        } else if (stored != null) {
+            writes.delete(path);
+        }
+    }
+
+    private static String path(Rule.Key key) {
+        if (key.groupId().isEmpty() && key(RULES + key.id()).equals(key)) {
+            return RULES + key.id();
+        }
+        return RULES + Bytes.utf8(key.groupId()).toHex() + "-" + Bytes.utf8(key.id()).toHex();
+    }
+
+    /**
+     * Returns the key of the rule at a path. A malformed path gets a key with an empty group id,
+     * which no rule has, so that replacing all rules deletes its record too.
+     */
+    private static Rule.Key key(String path) {
+        String name = path.substring(RULES.length());
+        int hyphen = name.indexOf('-');
+        String group = hyphen > 0 ? decoded(name.substring(0, hyphen)) : null;
+        String id = decoded(name.substring(hyphen + 1));
+        return group == null || id == null ? new Rule.Key("", name) : new Rule.Key(group, id);
+    }
+
+    /** Returns null unless {@code hex} is UTF-8 text in lower-case hex digits. */
+    private static String decoded(String hex) {
+        if (hex.length() % 2 != 0 || !hex.chars().allMatch(HexFormat::isHexDigit)) {
+            return null;
+        }
+        String text = Bytes.wrap(HexFormat.of().parseHex(hex)).toUtf8();
+        return Bytes.utf8(text).toHex().equals(hex) ? text : null;
+    }
+}

@@ -1,0 +1,123 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.ConfigTable.Entry;
+import org.pdtoolkit.cluster.record.ConfigTable.Group;
+import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Applies the values of a request to the settings. Each value is checked for its type and range;
+ * for rules across settings see {@link ConfigChecks}.
+ */
+public final class ConfigEdit {
+    private ConfigEdit() {}
+
+    /**
+     * Changes a part of a section; names that PD does not have are passed over.
+     *
+     * @throws BadValue a value has another form
+     */
+    public static ConfigDocument merge(ConfigDocument config, String section, Map<?, ?> values) {
+        return merge(config, ConfigTable.section(section), values);
+    }
+
+    /**
+     * Changes one setting.
+     *
+     * @param path from the section on
+     * @throws Refusal there is no such setting
+     * @throws BadValue the value has another form
+     */
+    static ConfigDocument set(ConfigDocument config, List<String> path, Object value) {
+        Group group = ConfigTable.section(path.get(0));
+        for (String name : path.subList(1, path.size() - 1)) {
+            Entry entry = group.entries().get(name);
+            if (!(entry instanceof Group inner)) {
+                throw new Refusal(ConfigErrors.ITEM_UNKNOWN, String.join(".", path));
+            }
+            group = inner;
+        }
+        String last = path.get(path.size() - 1);
+        ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
+        // PD looks for the name only after a change that changed nothing.
+        if (after == config && !group.entries().containsKey(last)) {
+            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, last);
+        }
+        return after;
+    }
+
+    /** As Go's decoder finds it: as it is written, or else in any case. */
+    private static String known(Group group, String name) {
+        return group.entries().containsKey(name)
+                ? name
+                : group.entries().keySet().stream()
+                        .filter(name::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(name);
+    }
+
+    /**
+     * Sets one setting from its JSON form.
+     *
+     * @return the same document if nothing changes
+     */
+    public static ConfigDocument set(ConfigDocument config, Row row, Object json) {
+        Object old = config.value(row);
+        Object read = ValueForm.of(row.type()).read(json, row.field(), old);
+        boolean corrects = json != null && config.needsCorrection(row);
+        return same(old, read) && !corrects ? config : config.with(read, row.names());
+    }
+
+    private static ConfigDocument merge(ConfigDocument from, Group group, Map<?, ?> values) {
+        ConfigDocument config = from;
+        for (Map.Entry<?, ?> given : values.entrySet()) {
+            Entry entry = group.entries().get(known(group, (String) given.getKey()));
+            Object value = given.getValue();
+            if (entry instanceof Row row) {
+                config = set(config, row, value);
+            } else if (entry instanceof Group part && value != null) {
+                if (!(value instanceof Map<?, ?> fields)) {
+                    throw new BadValue(
+                            "json: cannot unmarshal "
+                                    + ValueForm.kind(value)
+                                    + " into Go struct field "
+                                    + part.field(),
+                            true);
+                }
+                config = merge(config, part, fields);
+            }
+        }
+        return config;
+    }
+
+    /**
+     * A switch, which PD takes as a text.
+     *
+     * @throws BadValue it is something else
+     */
+    public static boolean flag(Object json) {
+        return ValueForm.SWITCH.read(json, "", "false").equals("true");
+    }
+
+    /** A number is the same however it was written. */
+    public static boolean same(Object old, Object read) {
+        if (old instanceof Long && read instanceof Long) {
+            return old.equals(read);
+        }
+        return old instanceof Number one && read instanceof Number other
+                ? one.doubleValue() == other.doubleValue()
+                : Objects.equals(old, read);
+    }
+
+    /** Whether any setting of a section is another one now. */
+    static boolean changed(ConfigDocument before, ConfigDocument after, String... path) {
+        return !Objects.equals(before.get(path), after.get(path));
+    }
+}

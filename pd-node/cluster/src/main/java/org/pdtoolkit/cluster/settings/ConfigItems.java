@@ -1,0 +1,276 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.StoreVersion;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Sets single settings by their names: with the section in front of it, or alone. A name alone
+ * means the first setting of that name in the whole configuration.
+ *
+ * <p>Source: {@code updateConfig} in PD's {@code server/api/config.go}. Other than there, all
+ * settings of a request are changed, or none.
+ */
+public final class ConfigItems {
+    private static final Set<String> LOG_LEVELS = Set.of("debug", "info", "warn", "error", "fatal");
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:(.*)");
+    private static final Set<String> DASHBOARDS = Set.of("auto", "none");
+
+    private final ReplicatedConfig config;
+    private final ControllerSettings controller;
+    private final WholeConfig names;
+    private final Supplier<List<String>> clientUrls;
+    private final Consumer<String> logLevel;
+
+    /**
+     * @param names shows a configuration in which names are looked up
+     * @param clientUrls of all members
+     * @param logLevel sets that of this node
+     */
+    public ConfigItems(
+            ReplicatedConfig config,
+            ControllerSettings controller,
+            WholeConfig names,
+            Supplier<List<String>> clientUrls,
+            Consumer<String> logLevel) {
+        this.config = config;
+        this.controller = controller;
+        this.names = names;
+        this.clientUrls = clientUrls;
+        this.logLevel = logLevel;
+    }
+
+    /**
+     * @throws Refusal there is no such setting, or it cannot be changed
+     */
+    public CompletableFuture<Void> set(Map<String, Object> values) {
+        Map<List<String>, Object> replicated = new LinkedHashMap<>();
+        List<String> levels = new ArrayList<>();
+        Map<String, Object> ofController = new LinkedHashMap<>();
+        values.forEach(
+                (name, value) -> {
+                    List<String> path = path(name);
+                    if (path.get(0).equals("log")) {
+                        levels.add(level(path, value));
+                    } else if (path.get(0).equals(ControllerSettings.SECTION)) {
+                        ofController.put(ControllerSettings.topLevel(path), value);
+                    } else {
+                        replicated.put(path, value);
+                    }
+                });
+        // The controller has a record of its own, which is written second: refuse before either.
+        try {
+            ControllerSettings.check(ofController);
+        } catch (Refusal | BadValue e) {
+            throw new Refusal(ConfigErrors.CONTROLLER_FAILED, e.getMessage());
+        }
+        return config.change(document -> edited(document, replicated))
+                .thenCompose(
+                        done ->
+                                ofController.isEmpty()
+                                        ? CompletableFuture.completedFuture(null)
+                                        : setController(ofController))
+                .thenRun(() -> levels.forEach(logLevel));
+    }
+
+    /** Returns the stored settings of the resource group controller. */
+    public CompletableFuture<Map<String, Object>> controller() {
+        return controller.read();
+    }
+
+    private CompletableFuture<Void> setController(Map<String, Object> values) {
+        return controller
+                .set(values)
+                .exceptionally(
+                        failure -> {
+                            throw new Refusal(
+                                    ConfigErrors.CONTROLLER_FAILED,
+                                    KvException.unwrapped(failure).getMessage());
+                        });
+    }
+
+    private List<String> path(String name) {
+        List<String> path =
+                name.contains(".")
+                        ? Arrays.asList(name.split("\\.", -1))
+                        : find(name, names.whole(ConfigDocument.EMPTY));
+        if (path.isEmpty()) {
+            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, name);
+        }
+        String section = path.get(0);
+        boolean known =
+                ConfigTable.hasSection(section)
+                        || section.equals("log")
+                        || section.equals("cluster-version");
+        if (!known) {
+            throw new Refusal(ConfigErrors.PREFIX_UNKNOWN, section);
+        }
+        if (path.size() == 1 && section.equals("replication-mode")) {
+            throw new Refusal(ConfigErrors.PREFIX_ALONE, section);
+        }
+        String full = String.join(".", path);
+        if (section.equals("schedule") && config.isTemporary(full)) {
+            throw new Refusal(ConfigErrors.TEMPORARY_LIVES, full);
+        }
+        return path;
+    }
+
+    private static List<String> find(String name, Map<?, ?> tree) {
+        for (Map.Entry<?, ?> entry : tree.entrySet()) {
+            String key = (String) entry.getKey();
+            if (key.equals(name)) {
+                return List.of(key);
+            }
+            List<String> inner = List.of();
+            if (ConfigTable.hasSection(key)) {
+                inner = find(name, ConfigTable.section(key));
+            } else if (entry.getValue() instanceof Map<?, ?> fields) {
+                inner = find(name, fields);
+            }
+            if (!inner.isEmpty()) {
+                return below(key, inner);
+            }
+        }
+        return List.of();
+    }
+
+    /** Where a setting of that name is in a group; empty when it is not there. */
+    static List<String> find(String name, ConfigTable.Group group) {
+        for (Map.Entry<String, ConfigTable.Entry> entry : group.entries().entrySet()) {
+            if (entry.getKey().equals(name)) {
+                return List.of(name);
+            }
+            if (entry.getValue() instanceof ConfigTable.Group part) {
+                List<String> inner = find(name, part);
+                if (!inner.isEmpty()) {
+                    return below(entry.getKey(), inner);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    static List<String> below(String section, List<String> path) {
+        List<String> full = new ArrayList<>(List.of(section));
+        full.addAll(path);
+        return full;
+    }
+
+    private static String level(List<String> path, Object value) {
+        if (!path.equals(List.of("log", "level"))) {
+            throw new Refusal(ConfigErrors.ONLY_LOG_LEVEL);
+        }
+        if (!(value instanceof String level)) {
+            throw new Refusal(ConfigErrors.ILLEGAL, shown(value));
+        }
+        return checked(level);
+    }
+
+    /** Nothing, as Go prints it. */
+    private static Object shown(Object value) {
+        return value == null ? "<nil>" : value;
+    }
+
+    private static String checked(String level) {
+        String word = level.toLowerCase(Locale.ROOT);
+        if (word.equals("warning")) {
+            return "warn";
+        }
+        if (!LOG_LEVELS.contains(word)) {
+            throw new Refusal(ConfigErrors.LOG_LEVEL, level);
+        }
+        return word;
+    }
+
+    /**
+     * Sets how much this node writes into its log.
+     *
+     * @throws Refusal there is no such level
+     */
+    public void setLogLevel(String level) {
+        logLevel.accept(checked(level));
+    }
+
+    private ConfigDocument edited(ConfigDocument from, Map<List<String>, Object> values) {
+        ConfigDocument document = from;
+        for (Map.Entry<List<String>, Object> one : values.entrySet()) {
+            List<String> path = one.getKey();
+            Object value = one.getValue();
+            if (path.get(0).equals("cluster-version")) {
+                if (!(value instanceof String version)) {
+                    throw new Refusal(ConfigErrors.ILLEGAL, shown(value));
+                }
+                document = document.withClusterVersion(version(version));
+                continue;
+            }
+            // Only the mode of replication has settings that are named by their whole path.
+            document =
+                    ConfigEdit.set(
+                            document,
+                            path.get(0).equals("replication-mode")
+                                    ? path
+                                    : List.of(path.get(0), path.get(path.size() - 1)),
+                            value);
+        }
+        return withDashboard(from, document);
+    }
+
+    private ConfigDocument withDashboard(ConfigDocument before, ConfigDocument after) {
+        String[] path = {"pd-server", "dashboard-address"};
+        if (!(after.get(path) instanceof String address)
+                || DASHBOARDS.contains(address)
+                || address.equals(before.get(path))) {
+            return after;
+        }
+        checkDashboard(address);
+        if (!clientUrls.get().contains(address)) {
+            throw new Refusal(ConfigErrors.DASHBOARD, address);
+        }
+        return after;
+    }
+
+    /** Refuses all but auto, none and a URL with a scheme and a host, with Go's messages. */
+    public static void checkDashboard(String text) {
+        if (DASHBOARDS.contains(text)) {
+            return;
+        }
+        if (text.isEmpty()) {
+            throw new Refusal(ConfigErrors.URL_FORM, text, "empty url");
+        }
+        Matcher scheme = SCHEME.matcher(text);
+        if (!text.startsWith("/") && !scheme.matches()) {
+            throw new Refusal(ConfigErrors.URL_FORM, text, "invalid URI for request");
+        }
+        if (text.startsWith("/") || !scheme.group(1).matches("//[^/].*")) {
+            throw new Refusal(ConfigErrors.URL_SCHEME, text);
+        }
+    }
+
+    /** Every version will do, a lower one too. */
+    public CompletableFuture<Void> setClusterVersion(String text) {
+        return config.change(document -> document.withClusterVersion(version(text)));
+    }
+
+    private static StoreVersion version(String text) {
+        try {
+            return StoreVersion.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(ConfigErrors.VERSION, e.getMessage());
+        }
+    }
+}

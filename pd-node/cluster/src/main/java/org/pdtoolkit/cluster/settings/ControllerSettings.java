@@ -1,0 +1,136 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * How TiDB servers count requests against their resource groups. They read the record and follow
+ * it.
+ *
+ * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue} or {@link
+ * PlacementException}.
+ */
+public final class ControllerSettings {
+    /** Where clients find them. */
+    public static final Bytes KEY = Bytes.utf8("resource_group/controller");
+
+    public static final String SECTION = "controller";
+
+    private static final int ATTEMPTS = 5;
+
+    private final PdKv kv;
+
+    public ControllerSettings(PdKv kv) {
+        this.kv = kv;
+    }
+
+    /** Those of a new cluster, in the form of {@link JsonTree}. */
+    public static Map<String, Object> standard() {
+        return ConfigView.section(ConfigDocument.EMPTY, SECTION);
+    }
+
+    /** As they are now. */
+    public CompletableFuture<Map<String, Object>> read() {
+        return stored().thenApply(pair -> ConfigView.section(document(pair), SECTION));
+    }
+
+    private CompletableFuture<KeyValue> stored() {
+        return kv.read(Op.Range.of(KEY)).thenApply(found -> found.first());
+    }
+
+    public static ConfigDocument document(KeyValue pair) {
+        return pair == null
+                ? ConfigDocument.EMPTY
+                : ConfigDocument.ofSection(SECTION, pair.value());
+    }
+
+    /**
+     * The one name that is left of a path.
+     *
+     * @throws Refusal it names a part of a setting
+     */
+    static String topLevel(List<String> path) {
+        String name = path.get(path.size() - 1);
+        List<String> found = ConfigItems.find(name, ConfigTable.section(SECTION));
+        if (found.isEmpty()) {
+            throw new Refusal(ConfigErrors.CONTROLLER_UNKNOWN, name);
+        }
+        if (found.size() > 1) {
+            throw new Refusal(ConfigErrors.CONTROLLER_PART, name);
+        }
+        return name;
+    }
+
+    /** Changes settings, each by its own name alone. */
+    public CompletableFuture<Void> set(Map<String, Object> values) {
+        return set(values, ATTEMPTS);
+    }
+
+    /**
+     * Validates what {@link #set} would store.
+     *
+     * @throws Refusal if a name is unknown or a value is out of range
+     * @throws BadValue if a value has the wrong type
+     */
+    static void check(Map<String, Object> values) {
+        edited(ConfigDocument.EMPTY, values);
+    }
+
+    private static ConfigDocument edited(ConfigDocument from, Map<String, Object> values) {
+        ConfigDocument document = from;
+        for (Map.Entry<String, Object> one : values.entrySet()) {
+            document = ConfigEdit.set(document, path(one), one.getValue());
+        }
+        return document;
+    }
+
+    /** Returns the record that holds the controller section of a document. */
+    public static Bytes encode(ConfigDocument document) {
+        return JsonTree.encode(ConfigView.section(document, SECTION));
+    }
+
+    private static List<String> path(Map.Entry<String, Object> one) {
+        List<String> path = ConfigItems.find(one.getKey(), ConfigTable.section(SECTION));
+        if (path.isEmpty() || !ConfigTable.isSetting(SECTION, path)) {
+            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, one.getKey());
+        }
+        return ConfigItems.below(SECTION, path);
+    }
+
+    private CompletableFuture<Void> set(Map<String, Object> values, int attempts) {
+        if (attempts == 0) {
+            return CompletableFuture.failedFuture(
+                    new PlacementException(
+                            PlacementError.TXN_CONFLICT,
+                            "the controller settings are being changed concurrently; retry"));
+        }
+        return stored().thenCompose(pair -> write(pair, edited(document(pair), values)))
+                .thenCompose(
+                        result ->
+                                result.succeeded()
+                                        ? CompletableFuture.completedFuture(null)
+                                        : set(values, attempts - 1));
+    }
+
+    private CompletableFuture<OpResult.Txn> write(KeyValue seen, ConfigDocument document) {
+        long revision = seen == null ? 0 : seen.modRevision();
+        return kv.write(
+                Op.Txn.when(
+                        List.of(Compare.modRevision(KEY, revision)),
+                        List.of(Op.Put.of(KEY, encode(document)))));
+    }
+}

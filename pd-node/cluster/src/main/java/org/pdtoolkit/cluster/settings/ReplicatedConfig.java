@@ -1,0 +1,197 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * The values of the replicated settings. They can be read on every member, and set before the
+ * cluster has a store.
+ *
+ * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue}, {@link
+ * RuleRefused} or {@link PlacementException}.
+ */
+public final class ReplicatedConfig {
+    private static final int ATTEMPTS = 5;
+
+    private final PdScheduling cluster;
+    private final PdKv kv;
+    private final TemporarySettings temporary;
+    private final LongSupplier unixMillis;
+
+    public ReplicatedConfig(
+            PdScheduling cluster, PdKv kv, TemporarySettings temporary, LongSupplier unixMillis) {
+        this.cluster = cluster;
+        this.kv = kv;
+        this.temporary = temporary;
+        this.unixMillis = unixMillis;
+    }
+
+    /** As they are now. */
+    public CompletableFuture<ConfigDocument> read() {
+        Records records = cluster.records();
+        return records.paths().isEmpty()
+                ? kv.read(Op.Range.of(kv.key(Records.CONFIG)))
+                        .thenApply(found -> document(found.first()))
+                : CompletableFuture.completedFuture(ConfigDocument.of(records));
+    }
+
+    private static ConfigDocument document(KeyValue pair) {
+        return ConfigDocument.of(pair == null ? null : pair.value());
+    }
+
+    /**
+     * Changes settings, all at once or none. They are checked as PD does it.
+     *
+     * @param edit may throw what the future then fails with
+     */
+    public CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit) {
+        return change(edit, ATTEMPTS);
+    }
+
+    private CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit, int attempts) {
+        return cluster.change(state -> decide(edit, state))
+                .handle(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                return CompletableFuture.completedFuture(done);
+                            }
+                            Throwable cause = KvException.unwrapped(failure);
+                            return cause instanceof PlacementException refused
+                                            && refused.error() == PlacementError.NOT_BOOTSTRAPPED
+                                    ? changeAlone(edit, attempts, refused)
+                                    : CompletableFuture.<Void>failedFuture(cause);
+                        })
+                .thenCompose(result -> result);
+    }
+
+    private Change<Void> decide(UnaryOperator<ConfigDocument> edit, Scheduling state) {
+        ConfigDocument before = ConfigDocument.of(cluster.records());
+        ConfigDocument after = edit.apply(before);
+        if (after == before) {
+            return Change.none(null);
+        }
+        ConfigChecks.checkRequest(before, after);
+        Change.Writes writes = new Change.Writes().put(Records.CONFIG, after.encode());
+        Settings old = before.settings();
+        Settings next = after.settings();
+        if (old.on(Setting.ENABLE_PLACEMENT_RULES) && !next.on(Setting.ENABLE_PLACEMENT_RULES)) {
+            refuseForTiflash(state);
+        } else if (next.on(Setting.ENABLE_PLACEMENT_RULES)) {
+            changeRule(old, next, state.cluster().rules(), writes);
+        }
+        return writes.answer(null);
+    }
+
+    private static void refuseForTiflash(Scheduling state) {
+        for (Store store : state.cluster().stores().all()) {
+            if (!store.removed() && store.info().tiflash()) {
+                throw new Refusal(ConfigErrors.RULES_FOR_TIFLASH);
+            }
+        }
+    }
+
+    /** The standard rule says the same as the settings, unless somebody has changed it. */
+    private void changeRule(Settings old, Settings next, RuleSet rules, Change.Writes writes) {
+        Rule before = RuleSet.standardRule(old);
+        Rule after = RuleSet.standardRule(next);
+        if (after.equals(before)) {
+            return;
+        }
+        Rule rule = rules.get(before.groupId(), before.id());
+        if (rule == null || !rule.span().equals(KeySpan.ALL)) {
+            throw new Refusal(ConfigErrors.RULES_DECIDE);
+        }
+        if (rule.count() != before.count()
+                || !rule.locationLabels().equals(before.locationLabels())
+                || !rule.isolationLevel().equals(before.isolationLevel())) {
+            throw new Refusal(ConfigErrors.RULE_DIFFERS);
+        }
+        RuleSet changed =
+                rules.change()
+                        .set(
+                                rule.spread(
+                                        after.count(),
+                                        after.locationLabels(),
+                                        after.isolationLevel()))
+                        .done(unixMillis.getAsLong() / 1_000);
+        RuleRecords.write(changed, cluster.records(), writes);
+    }
+
+    /**
+     * While there is no cluster, nothing follows the settings: they are only stored.
+     *
+     * @param reason why not in the ordinary way
+     */
+    private CompletableFuture<Void> changeAlone(
+            UnaryOperator<ConfigDocument> edit, int attempts, PlacementException reason) {
+        Bytes key = kv.key(Records.CONFIG);
+        return kv.read(Op.Range.of(key))
+                .thenCompose(
+                        found -> {
+                            ConfigDocument before = document(found.first());
+                            ConfigDocument after = edit.apply(before);
+                            if (after == before) {
+                                return CompletableFuture.completedFuture(true);
+                            }
+                            ConfigChecks.checkRequest(before, after);
+                            if (attempts == 0 || ConfigEdit.changed(before, after, "replication")) {
+                                throw reason;
+                            }
+                            long seen = found.first() == null ? 0 : found.first().modRevision();
+                            return kv.write(
+                                            Op.Txn.when(
+                                                    List.of(
+                                                            Compare.modRevision(key, seen),
+                                                            Compare.absent(
+                                                                    kv.key(Records.CLUSTER))),
+                                                    List.of(Op.Put.of(key, after.encode()))))
+                                    .thenApply(result -> result.succeeded());
+                        })
+                .thenCompose(
+                        stored ->
+                                stored
+                                        ? CompletableFuture.completedFuture(null)
+                                        : change(edit, attempts - 1));
+    }
+
+    /**
+     * Sets values of scheduling for a time.
+     *
+     * @param values by path
+     * @param seconds 0: they end now
+     */
+    public CompletableFuture<Void> changeFor(Map<?, ?> values, long seconds) {
+        return cluster.change(state -> temporary.set(cluster.records(), values, seconds));
+    }
+
+    /** Whether a value that was set for a time stands in the way of a lasting one. */
+    public boolean isTemporary(String path) {
+        return temporary.holds(cluster.records(), path);
+    }
+}

@@ -1,0 +1,234 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.SalvagedJson;
+import org.pdtoolkit.cluster.record.SettingForm;
+import org.pdtoolkit.cluster.record.ValueRange;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.wire.ConfigErrors;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Settings that hold for a time only: backup and import tools slow scheduling down with them, and
+ * need not clean up if they die. They are stored apart, so that the lasting values stay as they
+ * are.
+ *
+ * <p>Source: {@code SaveTTLConfig} in PD's {@code server/server.go}.
+ */
+public final class TemporarySettings implements RecordReader {
+    private static final String PATH = "config_ttl";
+    private static final String VALUE = "value";
+    private static final String UNTIL = "until";
+    private static final Pattern NUMBER =
+            Pattern.compile("\\d{1,19}(\\.\\d{0,30})?([eE]\\+?\\d{1,2})?");
+    private static final List<String> YES = List.of("1", "t", "T", "true", "TRUE", "True");
+    private static final List<String> NO = List.of("0", "f", "F", "false", "FALSE", "False");
+
+    /** PD keeps these settings under an etcd lease, which has this upper bound. */
+    private static final ValueRange SECONDS = ValueRange.whole(0, 9_000_000_000L);
+
+    private static final Set<Setting> SUPPORTED =
+            Set.of(
+                    Setting.MAX_SNAPSHOT_COUNT,
+                    Setting.MAX_MERGE_REGION_SIZE,
+                    Setting.MAX_PENDING_PEER_COUNT,
+                    Setting.MAX_MERGE_REGION_KEYS,
+                    Setting.LEADER_SCHEDULE_LIMIT,
+                    Setting.REGION_SCHEDULE_LIMIT,
+                    Setting.REPLICA_SCHEDULE_LIMIT,
+                    Setting.MERGE_SCHEDULE_LIMIT,
+                    Setting.HOT_REGION_SCHEDULE_LIMIT,
+                    Setting.SPLIT_SCATTER_SCHEDULE_LIMIT,
+                    Setting.SCHEDULER_MAX_WAITING_OPERATOR,
+                    Setting.ENABLE_LOCATION_REPLACEMENT,
+                    Setting.ENABLE_TIKV_SPLIT_REGION);
+
+    private final LongSupplier unixMillis;
+
+    public TemporarySettings(LongSupplier unixMillis) {
+        this.unixMillis = unixMillis;
+    }
+
+    @Override
+    public List<String> paths() {
+        return List.of(Records.CONFIG, PATH);
+    }
+
+    /** To be called after the reader of the lasting settings. */
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Settings settings = ConfigDocument.of(records).settings();
+        for (Map.Entry<Setting, Object> one : living(records).entrySet()) {
+            settings = settings.with(one.getKey(), one.getValue());
+        }
+        into.cluster().settings(settings);
+        problem(records.get(PATH))
+                .ifPresent(reason -> into.cluster().failures().invalidRecord(PATH, reason));
+    }
+
+    /** Describes the first part of the record that is skipped because it is invalid. */
+    private static Optional<String> problem(Bytes record) {
+        if (record == null) {
+            return Optional.empty();
+        }
+        SalvagedJson json = SalvagedJson.parse(record);
+        if (!json.complete() || !(json.value() instanceof Map<?, ?> entries)) {
+            return Optional.of("the record of temporary settings is not a complete JSON object");
+        }
+        return entries.entrySet().stream()
+                .filter(entry -> !isValid((String) entry.getKey(), entry.getValue()))
+                .findFirst()
+                .map(
+                        entry ->
+                                "the temporary setting %s is stored as %s and is ignored"
+                                        .formatted(
+                                                ValueRange.shown(entry.getKey()),
+                                                ValueRange.shown(entry.getValue())));
+    }
+
+    private static boolean isValid(String path, Object entry) {
+        return entry instanceof Map<?, ?> fields
+                && Setting.of(path)
+                        .flatMap(setting -> value(setting, fields.get(VALUE)))
+                        .isPresent();
+    }
+
+    private Map<Setting, Object> living(Records records) {
+        Map<Setting, Object> living = new TreeMap<>();
+        stored(records)
+                .forEach(
+                        (path, entry) -> {
+                            Setting setting = Setting.of(path).orElse(null);
+                            if (setting != null && until(entry) > unixMillis.getAsLong()) {
+                                value(setting, entry.get(VALUE))
+                                        .ifPresent(value -> living.put(setting, value));
+                            }
+                        });
+        return living;
+    }
+
+    /** Whether a temporary value lives; the path begins with {@code schedule.}. */
+    boolean holds(Records records, String path) {
+        Map<?, ?> entry = stored(records).get(path);
+        return entry != null && until(entry) > unixMillis.getAsLong();
+    }
+
+    /**
+     * What to write to set values for a time.
+     *
+     * @param values by path
+     * @param seconds 0: they end now
+     * @throws Refusal if a setting cannot be set for a time, or a value is out of range
+     */
+    Change<Void> set(Records records, Map<?, ?> values, long seconds) {
+        SECONDS.check("ttlSecond", seconds);
+        Map<String, Map<?, ?>> stored = stored(records);
+        for (Map.Entry<?, ?> given : values.entrySet()) {
+            String path = (String) given.getKey();
+            Setting setting = Setting.of(path).filter(SUPPORTED::contains).orElse(null);
+            if (setting == null) {
+                throw new Refusal(ConfigErrors.TEMPORARY_UNSUPPORTED, path);
+            }
+            if (seconds == 0) {
+                stored.remove(path);
+            } else {
+                Map<String, Object> entry = new LinkedHashMap<>();
+                entry.put(VALUE, checked(setting, given.getValue()));
+                entry.put(UNTIL, unixMillis.getAsLong() + seconds * 1_000);
+                stored.put(path, entry);
+            }
+        }
+        return written(stored);
+    }
+
+    /** Takes away what has run out. To be called every few seconds. */
+    public CompletableFuture<Void> clean(PdScheduling cluster) {
+        long now = unixMillis.getAsLong();
+        if (stored(cluster.records()).values().stream().allMatch(entry -> until(entry) > now)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return cluster.change(
+                state -> {
+                    Map<String, Map<?, ?>> left = stored(cluster.records());
+                    left.values().removeIf(entry -> until(entry) <= now);
+                    return written(left);
+                });
+    }
+
+    private static Change<Void> written(Map<String, Map<?, ?>> stored) {
+        Change.Writes writes = new Change.Writes();
+        return stored.isEmpty()
+                ? writes.delete(PATH).answer(null)
+                : writes.put(PATH, JsonTree.encode(stored)).answer(null);
+    }
+
+    private static Map<String, Map<?, ?>> stored(Records records) {
+        Map<String, Map<?, ?>> entries = new TreeMap<>();
+        Bytes record = records.get(PATH);
+        if (record != null && SalvagedJson.parse(record).value() instanceof Map<?, ?> all) {
+            all.forEach(
+                    (path, entry) -> {
+                        if (entry instanceof Map<?, ?> fields) {
+                            entries.put((String) path, fields);
+                        }
+                    });
+        }
+        return entries;
+    }
+
+    private static long until(Map<?, ?> entry) {
+        return entry.get(UNTIL) instanceof Long until ? until : 0;
+    }
+
+    /** Returns the value as it is stored: a string, as in PD. */
+    private static String checked(Setting setting, Object json) {
+        Object value = parsed(setting, json);
+        ConfigTable.row(setting.path()).range().check(setting.path(), value);
+        return value.toString();
+    }
+
+    /** A stored value that is invalid is skipped, so the permanent value stays in effect. */
+    private static Optional<Object> value(Setting setting, Object stored) {
+        return Optional.ofNullable(parsed(setting, stored))
+                .filter(json -> SUPPORTED.contains(setting))
+                .filter(ConfigTable.row(setting.path()).range()::contains)
+                .map(json -> SettingForm.ofJson(setting, json));
+    }
+
+    /**
+     * Converts the spellings that PD accepts here to the setting's own form: numbers and booleans
+     * may be quoted, and a fraction is dropped. Anything else is returned unchanged.
+     */
+    private static Object parsed(Setting setting, Object json) {
+        String word = String.valueOf(json);
+        if (setting.kind() == Setting.Kind.SWITCH) {
+            boolean on = YES.contains(word);
+            return on || NO.contains(word) ? String.valueOf(on) : json;
+        }
+        if (!NUMBER.matcher(word).matches()) {
+            return json;
+        }
+        BigInteger whole = new BigDecimal(word).toBigInteger();
+        return whole.bitLength() < Long.SIZE ? (Object) whole.longValue() : json;
+    }
+}

@@ -1,0 +1,207 @@
+package org.pdtoolkit.cluster.settings;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.SchedulerList;
+import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * What a setting looks like in JSON. Named as in the rows of {@link ConfigTable}; values are in the
+ * form of {@link JsonTree}.
+ */
+public enum ValueForm {
+    UINT64("uint64"),
+    INT64("int64"),
+    INT("int"),
+    FLOAT64("float64"),
+    /** {@code "true"} or {@code "false"}, in quotes. */
+    SWITCH("bool"),
+    BOOL("bool"),
+    STRING("string"),
+    /** A duration in Go's form. */
+    TIME(""),
+    /** One text with commas between the words. */
+    WORDS(""),
+    STRINGS("[]string"),
+    LABELS("[]config.StoreLabel"),
+    TEXTS("map[string]string"),
+    /** Limits of single stores, by their ids. */
+    LIMITS("map[uint64]config.StoreLimitConfig"),
+    SCHEDULERS("config.SchedulerConfigs");
+
+    private final String goType;
+
+    ValueForm(String goType) {
+        this.goType = goType;
+    }
+
+    public static ValueForm of(String name) {
+        return Arrays.stream(values())
+                .filter(form -> form.name().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no form " + name));
+    }
+
+    /**
+     * The value as it is kept.
+     *
+     * @param field how errors name the setting
+     * @param old what it has now
+     * @throws BadValue the setting cannot have it
+     */
+    Object read(Object json, String field, Object old) {
+        if (json == null && this != TIME && this != WORDS) {
+            return old;
+        }
+        return switch (this) {
+            case UINT64 -> whole(json, field, 0);
+            case INT64 -> whole(json, field, Long.MIN_VALUE);
+            case INT -> whole(json, field, Integer.MIN_VALUE);
+            case FLOAT64 -> json instanceof Number number ? number : unfit(json, field);
+            case SWITCH -> flag(json);
+            case BOOL -> json instanceof Boolean ? json : unfit(json, field);
+            case STRING -> json instanceof String ? json : unfit(json, field);
+            case TIME -> time(json);
+            case WORDS -> text(json);
+            case STRINGS, LABELS, SCHEDULERS ->
+                    json instanceof List<?> ? list(json) : unfit(json, field);
+            case TEXTS -> texts(json, field, old);
+            case LIMITS -> limits(json, field, old);
+        };
+    }
+
+    private Object unfit(Object json, String field) {
+        throw new BadValue(
+                "json: cannot unmarshal %s into Go struct field %s of type %s"
+                        .formatted(kind(json), field, goType),
+                true);
+    }
+
+    /** What Go's decoder calls a JSON value. */
+    static String kind(Object json) {
+        if (json instanceof Number number) {
+            return "number " + number;
+        }
+        if (json instanceof String) {
+            return "string";
+        }
+        if (json instanceof Boolean) {
+            return "bool";
+        }
+        return json instanceof Map<?, ?> ? "object" : "array";
+    }
+
+    private Object whole(Object json, String field, long min) {
+        Object number = json;
+        if (json instanceof BigDecimal decimal
+                && Math.abs(decimal.doubleValue()) <= Long.MAX_VALUE
+                && decimal.stripTrailingZeros().scale() <= 0) {
+            BigInteger exact = decimal.toBigInteger();
+            number = exact.bitLength() < Long.SIZE ? (Object) exact.longValue() : exact;
+        }
+        long max = this == INT ? Integer.MAX_VALUE : Long.MAX_VALUE;
+        return number instanceof Long value && value >= min && value <= max
+                ? value
+                : unfit(json, field);
+    }
+
+    private static Object flag(Object json) {
+        if (json instanceof String text) {
+            if (text.equals("true") || text.equals("false")) {
+                return text;
+            }
+            throw new BadValue(
+                    "json: invalid use of ,string struct tag, trying to unmarshal \""
+                            + text
+                            + "\" into bool",
+                    false);
+        }
+        throw new BadValue(
+                "json: invalid use of ,string struct tag, trying to unmarshal unquoted value into"
+                        + " bool",
+                false);
+    }
+
+    private static String text(Object json) {
+        if (json instanceof String text) {
+            return text;
+        }
+        throw new BadValue("invalid syntax", false);
+    }
+
+    private static Object time(Object json) {
+        String text = text(json);
+        long nanos;
+        try {
+            nanos = GoTime.durationNanos(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadValue(e.getMessage(), false);
+        }
+        if (nanos < 0) {
+            // PD accepts it, and exits when a timer gets it.
+            throw new BadValue("time: invalid duration \"" + text + "\"", false);
+        }
+        return GoTime.ofNanos(nanos);
+    }
+
+    private Object list(Object json) {
+        if (this == SCHEDULERS) {
+            try {
+                return SchedulerList.toJson(SchedulerList.ofJson(json));
+            } catch (IllegalArgumentException e) {
+                throw new BadValue("json: " + e.getMessage(), true);
+            }
+        }
+        return json;
+    }
+
+    /** What is not named stays. */
+    private Object texts(Object json, String field, Object old) {
+        Map<String, Object> texts = new TreeMap<>();
+        if (old instanceof Map<?, ?> known) {
+            known.forEach((name, text) -> texts.put((String) name, text));
+        }
+        if (!(json instanceof Map<?, ?> given)) {
+            return unfit(json, field);
+        }
+        given.forEach((name, text) -> texts.put((String) name, text));
+        return texts;
+    }
+
+    /** Stores that are not named keep their limits. */
+    private Object limits(Object json, String field, Object old) {
+        Map<String, Object> limits = new TreeMap<>();
+        if (old instanceof Map<?, ?> known) {
+            known.forEach((id, limit) -> limits.put((String) id, limit));
+        }
+        if (!(json instanceof Map<?, ?> stores)) {
+            return unfit(json, field);
+        }
+        stores.forEach(
+                (id, limit) -> {
+                    if ((limit != null && !(limit instanceof Map<?, ?>))
+                            || !((String) id).matches("\\d{1,20}")) {
+                        unfit(limit, field);
+                        return;
+                    }
+                    Map<String, Object> rates = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+                    if (limit instanceof Map<?, ?> given) {
+                        given.forEach((name, rate) -> rates.put((String) name, rate));
+                    }
+                    Map<String, Object> kept = new LinkedHashMap<>();
+                    for (String name : List.of("add-peer", "remove-peer")) {
+                        Object rate = rates.get(name);
+                        kept.put(name, FLOAT64.read(rate, field + "." + name, 0L));
+                    }
+                    limits.put((String) id, kept);
+                });
+        return limits;
+    }
+}

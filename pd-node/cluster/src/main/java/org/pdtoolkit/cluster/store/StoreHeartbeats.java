@@ -1,0 +1,293 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.OperatorRequests;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
+import org.pdtoolkit.schedule.store.SlowTrend;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreReads;
+import org.pdtoolkit.schedule.store.StoreStats;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.metapb.NodeState;
+import org.pdtoolkit.wire.pdpb.AwakenRegions;
+import org.pdtoolkit.wire.pdpb.PeerStat;
+import org.pdtoolkit.wire.pdpb.RecordPair;
+import org.pdtoolkit.wire.pdpb.RecoveryPlan;
+import org.pdtoolkit.wire.pdpb.SnapshotStat;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.StoreReport;
+
+/**
+ * Takes in what stores report of themselves, every ten seconds each.
+ *
+ * <p>Source: {@code HandleStoreHeartbeat} in PD's {@code server/cluster/cluster.go}.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class StoreHeartbeats {
+    private static final Logger LOG = LogManager.getLogger(StoreHeartbeats.class);
+
+    /** How often the time of the last heartbeat goes to disk. */
+    private static final long PERSIST_NANOS = 300_000_000_000L;
+
+    /** How TiKV's threads are called that read for clients. */
+    private static final String READ_THREADS = "unified-read";
+
+    /** How often a store is told to wake its regions. */
+    private static final long AWAKEN_MILLIS = 600_000;
+
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+    private final LongSupplier unixNanos;
+    private volatile Listener listener = (storeId, nanos) -> {};
+
+    /** When a store was last told to wake its regions. Thread: "regions". */
+    private final Map<Long, Long> awakened = new HashMap<>();
+
+    /** Stores whose last heartbeat was slow, so that no heartbeat scans all. Thread: "regions". */
+    private final Set<Long> slowStores = new TreeSet<>(Long::compareUnsigned);
+
+    /** Hears how long it took to answer a store. */
+    public interface Listener {
+        void answered(long storeId, long nanos);
+    }
+
+    /**
+     * @param unixNanos wall clock
+     */
+    public StoreHeartbeats(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.unixNanos = unixNanos;
+    }
+
+    public void listener(Listener heard) {
+        listener = heard;
+    }
+
+    /** Takes in a heartbeat of a known store; the answer has what concerns that store. */
+    public CompletableFuture<StoreHeartbeatResponse.Builder> heard(StoreHeartbeatRequest request) {
+        long begin = System.nanoTime();
+        long id = request.getStats().getStoreId();
+        // A report for unsafe recovery comes between two ordinary heartbeats, without new figures.
+        CompletableFuture<StoreHeartbeatResponse.Builder> answer =
+                request.hasStoreReport()
+                        ? cluster.ask(StoreHeartbeats::answer)
+                        : heard(request.getStats());
+        return answer.thenCombine(
+                cluster.ask(state -> recoveryPlan(state, id, request)),
+                (message, plan) -> {
+                    listener.answered(id, System.nanoTime() - begin);
+                    return plan == null ? message : message.setRecoveryPlan(plan);
+                });
+    }
+
+    private static RecoveryPlan recoveryPlan(
+            Scheduling state, long id, StoreHeartbeatRequest request) {
+        UnsafeRecovery recovery = state.recovery();
+        if (!recovery.running()) {
+            return null;
+        }
+        int known = recovery.events().size();
+        StoreReport report = request.getStoreReport();
+        var plan =
+                recovery.heard(
+                        id,
+                        report.getStep(),
+                        request.hasStoreReport() ? RecoveryMessages.reports(id, report) : null);
+        RecoveryRequests.log(recovery, known);
+        return plan == null ? null : RecoveryMessages.message(plan);
+    }
+
+    private CompletableFuture<StoreHeartbeatResponse.Builder> heard(
+            org.pdtoolkit.wire.pdpb.StoreStats stats) {
+        long now = unixNanos.getAsLong();
+        long id = stats.getStoreId();
+        stores.heard(stats, now);
+        persist(id, now);
+        StoreStats load = load(stats);
+        return cluster.ask(
+                state -> {
+                    for (SnapshotStat snapshot : stats.getSnapshotStatsList()) {
+                        state.cluster()
+                                .limits()
+                                .snapshotSent(
+                                        id,
+                                        snapshot.getSendDurationSec()
+                                                + snapshot.getGenerateDurationSec(),
+                                        snapshot.getTotalDurationSec());
+                    }
+                    state.storeHeartbeat(id, load);
+                    removeDamaged(state, id, stats.getDamagedRegionsIdList());
+                    return answer(state, id);
+                });
+    }
+
+    /** A peer whose data are damaged goes: a new one gets them from the others. */
+    private static void removeDamaged(Scheduling state, long storeId, List<Long> regionIds) {
+        for (long regionId : regionIds) {
+            if (state.operators().get(regionId) != null) {
+                continue;
+            }
+            try {
+                OperatorRequests.of(
+                                Map.of(
+                                        "name", "remove-peer",
+                                        "region_id", regionId,
+                                        "store_id", storeId))
+                        .start(state);
+                LOG.info("region={} is damaged on store={}: its peer goes", regionId, storeId);
+            } catch (Refusal | OperatorRefused e) {
+                LOG.warn(
+                        "region={} is damaged on store={} and its peer cannot go: {}",
+                        regionId,
+                        storeId,
+                        e.getMessage());
+            }
+        }
+    }
+
+    private static StoreHeartbeatResponse.Builder answer(Scheduling state) {
+        return StoreHeartbeatResponse.newBuilder()
+                .setClusterVersion(state.cluster().settings().text(Setting.CLUSTER_VERSION));
+    }
+
+    private StoreHeartbeatResponse.Builder answer(Scheduling state, long id) {
+        StoreHeartbeatResponse.Builder answer = answer(state);
+        Store store = state.cluster().stores().get(id);
+        if (store != null) {
+            answer.setState(NodeState.forNumber(store.info().state().ordinal()));
+            List<Long> slow = toldToAwaken(state, store);
+            if (!slow.isEmpty()) {
+                answer.setAwakenRegions(AwakenRegions.newBuilder().addAllAbnormalStores(slow));
+            }
+        }
+        return answer;
+    }
+
+    /**
+     * The slow stores, if this one is to wake its sleeping regions because of them: their leaders
+     * may have to move, and a sleeping follower does not vote.
+     */
+    private List<Long> toldToAwaken(Scheduling state, Store store) {
+        if (slow(store)) {
+            slowStores.add(store.id());
+            return List.of();
+        }
+        slowStores.remove(store.id());
+        long now = state.cluster().now();
+        Long last = awakened.get(store.id());
+        if (last != null && now - last <= AWAKEN_MILLIS) {
+            return List.of();
+        }
+        slowStores.removeIf(
+                id -> {
+                    Store other = state.cluster().stores().get(id);
+                    return other == null || other.removed() || !slow(other);
+                });
+        if (slowStores.isEmpty()) {
+            return List.of();
+        }
+        awakened.put(store.id(), now);
+        return List.copyOf(slowStores);
+    }
+
+    private static boolean slow(Store store) {
+        return store.stats().slowScore() >= 80;
+    }
+
+    private void persist(long id, long now) {
+        org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
+        if (stored == null || now - stored.getLastHeartbeat() <= PERSIST_NANOS) {
+            return;
+        }
+        var unused =
+                cluster.change(state -> persisted(id, now))
+                        .exceptionally(
+                                failure -> {
+                                    LOG.debug("a store's heartbeat was not saved: {}", failure);
+                                    return null;
+                                });
+    }
+
+    private Change<Void> persisted(long id, long now) {
+        org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
+        if (stored == null || now - stored.getLastHeartbeat() <= PERSIST_NANOS) {
+            return Change.none(null);
+        }
+        Bytes record = Bytes.wrap(stored.toBuilder().setLastHeartbeat(now).build().toByteArray());
+        return new Change.Writes().put(Records.store(id), record).answer(null);
+    }
+
+    static StoreStats load(org.pdtoolkit.wire.pdpb.StoreStats stats) {
+        return new StoreStats(
+                stats.getCapacity(),
+                stats.getAvailable(),
+                stats.getUsedSize(),
+                stats.getRegionCount(),
+                stats.getSendingSnapCount(),
+                stats.getReceivingSnapCount(),
+                stats.getIsBusy(),
+                stats.getIsStopping(),
+                stats.getSlowScore(),
+                stats.getNetworkSlowScoresMap(),
+                stats.getBytesWritten(),
+                stats.getKeysWritten(),
+                stats.getBytesRead(),
+                stats.getKeysRead(),
+                RegionMessages.queries(stats.getQueryStats()),
+                cpu(stats, ""),
+                RegionMessages.seconds(stats.getInterval()),
+                reads(stats),
+                trend(stats.getSlowTrend()));
+    }
+
+    private static SlowTrend trend(org.pdtoolkit.wire.pdpb.SlowTrend trend) {
+        return new SlowTrend(
+                trend.getCauseValue(),
+                trend.getCauseRate(),
+                trend.getResultValue(),
+                trend.getResultRate());
+    }
+
+    private static StoreReads reads(org.pdtoolkit.wire.pdpb.StoreStats stats) {
+        List<StoreReads.PeerReads> hottest = new ArrayList<>(stats.getPeerStatsCount());
+        for (PeerStat peer : stats.getPeerStatsList()) {
+            hottest.add(
+                    new StoreReads.PeerReads(
+                            peer.getRegionId(),
+                            peer.getReadBytes(),
+                            peer.getReadKeys(),
+                            RegionMessages.reads(peer.getQueryStats()),
+                            peer.getCpuStats().getUnifiedRead()));
+        }
+        return new StoreReads(
+                RegionMessages.reads(stats.getQueryStats()), cpu(stats, READ_THREADS), hottest);
+    }
+
+    private static long cpu(org.pdtoolkit.wire.pdpb.StoreStats stats, String threads) {
+        long sum = 0;
+        for (RecordPair usage : stats.getCpuUsagesList()) {
+            sum += usage.getKey().startsWith(threads) ? usage.getValue() : 0;
+        }
+        return sum;
+    }
+}

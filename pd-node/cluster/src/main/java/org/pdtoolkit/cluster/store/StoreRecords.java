@@ -1,0 +1,171 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.wire.metapb.StoreLabel;
+import org.pdtoolkit.wire.metapb.StoreState;
+
+/** Lets the stores of scheduling follow the stored ones. */
+public final class StoreRecords implements RecordReader {
+    /**
+     * Prefix of a store's weights: its id in 20 digits, then {@code /leader} or {@code /region}.
+     */
+    private static final String WEIGHTS = "schedule/store_weight/";
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final LongSupplier unixMillis;
+
+    /** Goes by the machine's clock. */
+    public StoreRecords() {
+        this(System::currentTimeMillis);
+    }
+
+    StoreRecords(LongSupplier unixMillis) {
+        this.unixMillis = unixMillis;
+    }
+
+    @Override
+    public List<String> paths() {
+        return List.of(Records.STORES, WEIGHTS);
+    }
+
+    /** Path of a weight, decimal text. */
+    public static String weight(long storeId, boolean ofLeaders) {
+        return WEIGHTS + Records.padded(storeId) + (ofLeaders ? "/leader" : "/region");
+    }
+
+    /** Deletes all that is kept of a store. */
+    static Change.Writes forget(Change.Writes writes, long storeId) {
+        return writes.delete(Records.store(storeId))
+                .delete(weight(storeId, true))
+                .delete(weight(storeId, false));
+    }
+
+    @Override
+    public void validate(String path, Bytes value) {
+        if (path.startsWith(WEIGHTS)) {
+            parseWeight(value);
+        } else {
+            StoreDirectory.decode(path, value);
+        }
+    }
+
+    @Override
+    public void read(Set<String> changed, Records records, Scheduling into) {
+        Cluster cluster = into.cluster();
+        for (String path : changed) {
+            try {
+                read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, cluster);
+            } catch (NumberFormatException e) {
+                if (records.get(path) != null) {
+                    cluster.failures().invalidRecord(path, "the key does not name a store id");
+                }
+            }
+        }
+    }
+
+    private void read(long id, Records records, Cluster cluster) {
+        StoreInfo info = info(id, records, cluster);
+        if (info == null) {
+            cluster.stores().remove(id);
+            cluster.limits().forget(id);
+            return;
+        }
+        cluster.ids().observe(id);
+        Store store = cluster.stores().get(id);
+        if (store == null) {
+            store = new Store(info);
+            store.inherit(cluster.now());
+            if (info.lastHeartbeatNanos() > 0) {
+                long heard = info.lastHeartbeatNanos() / NANOS_PER_MILLI;
+                store.heardBefore(cluster.now() - Math.max(0, unixMillis.getAsLong() - heard));
+            }
+            cluster.stores().put(store);
+        } else {
+            store.info(info);
+        }
+        store.weights(
+                weight(weight(id, true), records, cluster),
+                weight(weight(id, false), records, cluster));
+    }
+
+    /** Returns null if the store has no record, or an invalid one. */
+    private static StoreInfo info(long id, Records records, Cluster cluster) {
+        String path = Records.store(id);
+        Bytes record = records.get(path);
+        try {
+            return record == null ? null : info(StoreDirectory.decode(path, record));
+        } catch (IllegalArgumentException e) {
+            cluster.failures().blockingRecord(path, e.getMessage());
+            return null;
+        }
+    }
+
+    private static double weight(String path, Records records, Cluster cluster) {
+        Bytes text = records.get(path);
+        try {
+            return text == null ? 1 : parseWeight(text);
+        } catch (IllegalArgumentException e) {
+            cluster.failures().invalidRecord(path, e.getMessage());
+            return 1;
+        }
+    }
+
+    private static double parseWeight(Bytes text) {
+        double weight = Double.parseDouble(text.toUtf8());
+        if (!Double.isFinite(weight) || weight < 0) {
+            throw new IllegalArgumentException(
+                    "invalid store weight " + weight + ": expected a finite number, 0 or more");
+        }
+        return weight;
+    }
+
+    static StoreInfo info(org.pdtoolkit.wire.metapb.Store store) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        for (StoreLabel label : store.getLabelsList()) {
+            labels.put(label.getKey(), label.getValue());
+        }
+        return new StoreInfo(
+                store.getId(),
+                store.getAddress(),
+                store.getPeerAddress(),
+                store.getStatusAddress(),
+                store.getVersion(),
+                store.getGitHash(),
+                store.getDeployPath(),
+                labels,
+                state(store),
+                store.getPhysicallyDestroyed(),
+                store.getStartTimestamp(),
+                store.getLastHeartbeat());
+    }
+
+    /** Records of old versions have the old field only. */
+    private static NodeState state(org.pdtoolkit.wire.metapb.Store store) {
+        if (store.getState() == StoreState.Tombstone) {
+            return NodeState.REMOVED;
+        }
+        if (store.getState() == StoreState.Offline) {
+            return NodeState.REMOVING;
+        }
+        return switch (store.getNodeState()) {
+            case Serving -> NodeState.SERVING;
+            case Removing -> NodeState.REMOVING;
+            case Removed -> NodeState.REMOVED;
+            case Preparing, UNRECOGNIZED -> NodeState.PREPARING;
+        };
+    }
+}

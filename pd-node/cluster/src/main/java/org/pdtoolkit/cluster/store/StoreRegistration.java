@@ -1,0 +1,242 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.StoreVersion;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.GoText;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreLabel;
+
+/**
+ * What happens when a store says who it is: may it join, what is kept of it, and which version the
+ * cluster has then.
+ *
+ * <p>Source: {@code PutStore} in PD's {@code server/grpc_service.go} and {@code putStoreImpl} in
+ * {@code server/cluster/cluster.go}; the checks come in the same order.
+ *
+ * <p>Thread: "regions".
+ */
+public final class StoreRegistration {
+    private static final String ENGINE = "engine";
+    private static final String TIFLASH = "tiflash";
+    private static final Set<String> ENGINES = Set.of("", "tikv", TIFLASH, "tiflash_compute");
+    private static final Set<String> ENGINE_LABELS = Set.of(ENGINE, "engine_role");
+
+    /** Peers a minute of a TiFlash store, which has fewer and larger ones. */
+    private static final double TIFLASH_LIMIT = 30;
+
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+
+    public StoreRegistration(PdScheduling cluster, StoreDirectory stores) {
+        this.cluster = cluster;
+        this.stores = stores;
+    }
+
+    /**
+     * Decides about a store, for {@link PdScheduling#change}.
+     *
+     * @param store null: the request had none
+     * @throws Refusal it may not join
+     */
+    public Change<Void> decide(Store store) {
+        if (store != null && stores.removed(store.getId())) {
+            throw new Refusal(ClusterErrors.STORE_REMOVED);
+        }
+        ConfigDocument config = ConfigDocument.of(cluster.records());
+        Settings settings = config.settings();
+        if (store != null) {
+            checkEngine(store, settings);
+        }
+        if (store == null || store.getId() == 0) {
+            throw new Refusal(
+                    ClusterErrors.STORE_INVALID, store == null ? "<nil>" : GoText.of(store));
+        }
+        checkVersion(store, config.clusterVersion());
+        checkAddresses(store);
+        Store known = stores.get(store.getId());
+        Store kept = known == null ? store : merged(known, store);
+        checkLabels(kept, settings);
+        ConfigDocument changed = withLimit(withVersion(config, stores, kept), kept, settings);
+        Change.Writes writes = new Change.Writes();
+        if (changed != config) {
+            writes.put(Records.CONFIG, changed.encode());
+        }
+        String path = Records.store(kept.getId());
+        boolean first = cluster.records().get(path) == null;
+        return writes.put(path, Bytes.wrap(kept.toByteArray()))
+                .then(
+                        state -> {
+                            if (first) {
+                                state.cluster().stores().get(kept.getId()).markNew();
+                            }
+                            return null;
+                        });
+    }
+
+    private static void checkEngine(Store store, Settings settings) {
+        String engine = label(store, ENGINE);
+        if (!ENGINES.contains(engine)) {
+            throw new Refusal(
+                    ClusterErrors.STORE_ENGINE,
+                    '"' + engine.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
+        }
+        if (engine.equals(TIFLASH) && !settings.on(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new Refusal(ClusterErrors.STORE_NEEDS_RULES);
+        }
+    }
+
+    private static void checkVersion(Store store, StoreVersion ofCluster) {
+        StoreVersion version;
+        try {
+            version = StoreVersion.parse(store.getVersion());
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(
+                    ClusterErrors.STORE_VERSION_INVALID, GoText.of(store), e.getMessage());
+        }
+        if (!ofCluster.admits(version)) {
+            throw new Refusal(ClusterErrors.STORE_VERSION_TOO_OLD, ofCluster, version);
+        }
+    }
+
+    /** TiFlash speaks Raft on its peer address, so neither may be that of another store. */
+    private void checkAddresses(Store store) {
+        for (Store other : stores.all()) {
+            if (other.getId() == store.getId()
+                    || StoreDirectory.removed(other)
+                    || other.getPhysicallyDestroyed()) {
+                continue;
+            }
+            if (has(other, store.getAddress())) {
+                throw taken(ClusterErrors.STORE_ADDRESS_TAKEN, store, other);
+            }
+            if (!store.getPeerAddress().isEmpty() && has(other, store.getPeerAddress())) {
+                throw taken(ClusterErrors.STORE_PEER_ADDRESS_TAKEN, store, other);
+            }
+        }
+    }
+
+    private static boolean has(Store store, String address) {
+        return address.equals(store.getAddress())
+                || (!store.getPeerAddress().isEmpty() && address.equals(store.getPeerAddress()));
+    }
+
+    private static Refusal taken(ErrorRow row, Store store, Store by) {
+        return new Refusal(row, GoText.of(store), GoText.of(by));
+    }
+
+    /** What the store says now, on top of what operators of the cluster decided about it. */
+    private static Store merged(Store known, Store said) {
+        Store.Builder merged =
+                known.toBuilder()
+                        .setAddress(said.getAddress())
+                        .setStatusAddress(said.getStatusAddress())
+                        .setPeerAddress(said.getPeerAddress())
+                        .setVersion(said.getVersion())
+                        .setGitHash(said.getGitHash())
+                        .setStartTimestamp(said.getStartTimestamp())
+                        .setDeployPath(said.getDeployPath())
+                        .clearLabels()
+                        .addAllLabels(mergedLabels(known.getLabelsList(), said.getLabelsList()));
+        if (!said.getUnknownFields().asMap().isEmpty()) {
+            merged.setUnknownFields(said.getUnknownFields());
+        }
+        return merged.build();
+    }
+
+    /** New values win, names are compared without case, an empty value takes the label away. */
+    public static List<StoreLabel> mergedLabels(List<StoreLabel> known, List<StoreLabel> added) {
+        List<StoreLabel> merged = new ArrayList<>(known);
+        for (StoreLabel label : added) {
+            int at = 0;
+            while (at < merged.size() && !sameKey(merged.get(at), label)) {
+                at++;
+            }
+            if (at < merged.size()) {
+                merged.set(at, merged.get(at).toBuilder().setValue(label.getValue()).build());
+            } else {
+                merged.add(label);
+            }
+        }
+        merged.removeIf(label -> label.getValue().isEmpty());
+        return merged;
+    }
+
+    private static boolean sameKey(StoreLabel one, StoreLabel other) {
+        return one.getKey()
+                .toLowerCase(Locale.ROOT)
+                .equals(other.getKey().toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Checks labels against location-labels if strictly-match-label is on.
+     *
+     * @throws Refusal one is missing, or not among them
+     */
+    public static void checkLabels(Store store, Settings settings) {
+        if (!settings.on(Setting.STRICTLY_MATCH_LABEL)) {
+            return;
+        }
+        List<String> wanted = settings.words(Setting.LOCATION_LABELS);
+        for (String key : wanted) {
+            if (label(store, key).isEmpty()) {
+                throw new Refusal(ClusterErrors.STORE_LABEL_MISSING, key);
+            }
+        }
+        for (StoreLabel label : store.getLabelsList()) {
+            if (!ENGINE_LABELS.contains(label.getKey()) && !wanted.contains(label.getKey())) {
+                throw new Refusal(ClusterErrors.STORE_LABEL_UNKNOWN, label.getKey());
+            }
+        }
+    }
+
+    private static String label(Store store, String key) {
+        for (StoreLabel label : store.getLabelsList()) {
+            if (label.getKey().equals(key)) {
+                return label.getValue();
+            }
+        }
+        return "";
+    }
+
+    /** The cluster has the version of its oldest store. */
+    static ConfigDocument withVersion(ConfigDocument config, StoreDirectory stores, Store changed) {
+        StoreVersion oldest =
+                StoreDirectory.removed(changed) ? null : StoreVersion.parse(changed.getVersion());
+        for (Store store : stores.all()) {
+            if (store.getId() != changed.getId() && !StoreDirectory.removed(store)) {
+                StoreVersion version = StoreVersion.parse(store.getVersion());
+                oldest = oldest == null || version.compareTo(oldest) < 0 ? version : oldest;
+            }
+        }
+        return oldest == null || oldest.equals(config.clusterVersion())
+                ? config
+                : config.withClusterVersion(oldest);
+    }
+
+    private static ConfigDocument withLimit(ConfigDocument config, Store store, Settings settings) {
+        if (config.storeLimit(store.getId()) != null) {
+            return config;
+        }
+        boolean tiflash = label(store, ENGINE).equals(TIFLASH);
+        return config.withStoreLimit(
+                store.getId(),
+                tiflash
+                        ? new ConfigDocument.StoreLimit(TIFLASH_LIMIT, TIFLASH_LIMIT)
+                        : new ConfigDocument.StoreLimit(
+                                settings.ratio(Setting.DEFAULT_ADD_PEER_LIMIT),
+                                settings.ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT)));
+    }
+}

@@ -1,0 +1,129 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.rule.AffinityRecords;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.DrainCheck;
+import org.pdtoolkit.schedule.cluster.StoreLife;
+import org.pdtoolkit.wire.metapb.NodeState;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreState;
+
+/**
+ * Writes down what the cluster finds out by itself: a new store is ready, a removed one is empty, a
+ * scheduler has something to remember. Whatever fails is found again the next time.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class Upkeep {
+    private static final Logger LOG = LogManager.getLogger(Upkeep.class);
+
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+
+    /** The reasons that were logged last. Thread: "regions". */
+    private Map<Long, DrainCheck.Result> held = Map.of();
+
+    public Upkeep(PdScheduling cluster, StoreDirectory stores) {
+        this.cluster = cluster;
+        this.stores = stores;
+    }
+
+    /** Call it about once a second; it looks at the stores every {@link StoreLife#TICK_MILLIS}. */
+    public CompletableFuture<Void> stores() {
+        return cluster.change(this::stores);
+    }
+
+    private Change<Void> stores(Scheduling state) {
+        if (!state.storeLife().due()) {
+            return Change.none(null);
+        }
+        List<StoreLife.Due> due =
+                state.storeLife().tick(state.patrol().prepared(), state.patrol().lastRoundMillis());
+        logHeld(state);
+        Change.Writes writes = new Change.Writes();
+        ConfigDocument before = ConfigDocument.of(cluster.records());
+        ConfigDocument config = before;
+        for (StoreLife.Due one : due) {
+            Store store = stores.stored(one.storeId());
+            switch (one.step()) {
+                case SERVE -> put(writes, moved(store, StoreState.Up, NodeState.Serving));
+                case BURY -> {
+                    Store gone = moved(store, StoreState.Tombstone, NodeState.Removed);
+                    put(writes, gone);
+                    config = config.withStoreLimit(store.getId(), null);
+                    config = StoreRegistration.withVersion(config, stores, gone);
+                }
+                case FORGET -> StoreRecords.forget(writes, store.getId());
+            }
+            LOG.info("store {} is due to {}", one.storeId(), one.step());
+        }
+        if (config != before) {
+            writes.put(Records.CONFIG, config.encode());
+        }
+        return writes.answer(null);
+    }
+
+    /** Logs, once per reason, why a store that shows no peers stays Offline. */
+    private void logHeld(Scheduling state) {
+        Map<Long, DrainCheck.Result> before = held;
+        held = state.storeLife().held();
+        held.forEach(
+                (id, reason) -> {
+                    if (reason == before.get(id)) {
+                        return;
+                    }
+                    if (reason == DrainCheck.Result.REPORTS_REGIONS) {
+                        LOG.warn(
+                                "store {} stays Offline: no known region has a peer on it, but its"
+                                        + " heartbeat has region_count={}; it becomes Tombstone"
+                                        + " when that is 0, or after it is stopped",
+                                Long.toUnsignedString(id),
+                                stores.stats(id).getRegionCount());
+                    } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
+                        LOG.warn(
+                                "store {} stays Offline: it has not confirmed that it is empty, and"
+                                        + " not every key range has sent a region heartbeat to this"
+                                        + " leader ({} of {} known regions have); start the store,"
+                                        + " or check for range holes and regions without a leader",
+                                Long.toUnsignedString(id),
+                                state.cluster().regions().reported(),
+                                state.cluster().regions().size());
+                    }
+                });
+    }
+
+    private static Store moved(Store store, StoreState state, NodeState nodeState) {
+        return store.toBuilder().setState(state).setNodeState(nodeState).build();
+    }
+
+    private static void put(Change.Writes writes, Store store) {
+        writes.put(Records.store(store.getId()), Bytes.wrap(store.toByteArray()));
+    }
+
+    /**
+     * Writes what scheduling has found out by itself. Call it often: what is not written yet is
+     * lost with the leadership.
+     */
+    public CompletableFuture<Void> findings() {
+        return cluster.change(
+                state -> {
+                    Change.Writes writes = new Change.Writes();
+                    LabelRecords.removeExpired(state.cluster(), writes);
+                    SchedulerRecords.writes(state.schedulers().takeChanges(), writes);
+                    return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
+                            .answer(null);
+                });
+    }
+}

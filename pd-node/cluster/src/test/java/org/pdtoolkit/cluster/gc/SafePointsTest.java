@@ -1,0 +1,311 @@
+package org.pdtoolkit.cluster.gc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.cluster.support.MemoryKv;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/** Keys and values here are read by TiDB, by clients, and by PD that takes over. */
+class SafePointsTest {
+    private static final long SHARED = GcScope.NO_KEYSPACE;
+
+    private final MemoryKv kv = new MemoryKv();
+    private final Records keyspaces =
+            Records.of(
+                    Map.of(
+                            "keyspaces/meta/00000000", keyspace(0, "DEFAULT", ""),
+                            "keyspaces/meta/00000005", keyspace(5, "shop", "keyspace_level")));
+    private final SafePoints safePoints =
+            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 1_000_000);
+
+    private static Bytes keyspace(int id, String name, String gc) {
+        return Bytes.wrap(
+                KeyspaceMeta.newBuilder()
+                        .setId(id)
+                        .setName(name)
+                        .setState(KeyspaceState.ENABLED)
+                        .putConfig("gc_management_type", gc)
+                        .build()
+                        .toByteArray());
+    }
+
+    private static String refusal(Supplier<CompletableFuture<?>> call) {
+        RuntimeException thrown = assertThrows(RuntimeException.class, () -> call.get().join());
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        assertEquals(Refusal.class, cause.getClass());
+        return cause.getMessage();
+    }
+
+    @Test
+    void everythingStandsWhereOthersLookForIt() {
+        safePoints.advanceTxnSafePoint(SHARED, 255).join();
+        safePoints.advanceGcSafePoint(SHARED, 254).join();
+        safePoints.setBarrier(SHARED, Bytes.utf8("cdc"), 300, 60).join();
+        safePoints.setGlobalBarrier(Bytes.utf8("br"), 400, Barrier.NEVER).join();
+        assertEquals("255", kv.get("/tidb/store/gcworker/saved_safe_point"));
+        assertEquals("fe", kv.get("/pd/7/gc/safe_point"));
+        assertEquals(
+                "{\"service_id\":\"cdc\",\"expired_at\":1060,\"safe_point\":300}",
+                kv.get("/pd/7/gc/safe_point/service/cdc"));
+        assertEquals(
+                "{\"barrier_id\":\"br\",\"barrier_ts\":400,\"expiration_time\":0}",
+                kv.get("/pd/7/gc/global_gc_barriers/br"));
+        assertEquals("4", kv.get("/pd/7/gc/gc_state_revision"));
+    }
+
+    @Test
+    void aKeyspaceMayManageItsOwn() {
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        safePoints.advanceGcSafePoint(5, 10).join();
+        safePoints.setBarrier(5, Bytes.utf8("cdc"), -2, 60).join();
+        assertEquals("20", kv.get("/keyspaces/tidb/5/tidb/store/gcworker/saved_safe_point"));
+        assertEquals(
+                "{\"keyspace_id\":5,\"safe_point\":10}",
+                kv.get("/pd/7/keyspaces/gc_safe_point/00000005"));
+        assertEquals(
+                "{\"service_id\":\"cdc\",\"expired_at\":1060,\"safe_point\":18446744073709551614,"
+                        + "\"keyspace_id\":5}",
+                kv.get("/pd/7/keyspaces/service_safe_point/00000005/cdc"));
+        assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
+        SafePoints.Scoped state = safePoints.state(5, true).join();
+        assertEquals(10, state.state().gcSafePoint());
+        assertEquals(-2, state.state().barriers().get(Bytes.utf8("cdc")).ts());
+    }
+
+    @Test
+    void otherKeyspacesShareTheClustersState() {
+        safePoints.setBarrier(0, Bytes.utf8("cdc"), 300, 60).join();
+        assertEquals(SHARED, safePoints.state(0, true).join().keyspaceId());
+        assertEquals(1, safePoints.state(SHARED, true).join().state().barriers().size());
+        assertEquals(
+                "[PD:gc:ErrGCOnInvalidKeyspace]trying to manage GC in keyspace DEFAULT (id: 0)"
+                        + " where keyspace level GC is not enabled",
+                refusal(() -> safePoints.advanceTxnSafePoint(0, 9)));
+        assertEquals(
+                "[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist",
+                refusal(() -> safePoints.state(7, false)));
+    }
+
+    @Test
+    void statesOfAllBeginWithTheSharedOne() {
+        safePoints.advanceTxnSafePoint(SHARED, 30).join();
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        List<String> states =
+                safePoints.states(false).join().stream()
+                        .map(s -> s.keyspaceId() + " " + s.ownGc() + " " + s.state().txnSafePoint())
+                        .toList();
+        assertEquals(List.of("4294967295 false 30", "0 false 0", "5 true 20"), states);
+    }
+
+    @Test
+    void aGlobalBarrierMustNotBeBehindAnyKeyspace() {
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        assertEquals(
+                "[PD:gc:ErrGlobalGCBarrierTSBehindTxnSafePoint]trying to set a global GC barrier on"
+                        + " ts 19 which is already behind the txn safe point 20 of keyspace"
+                        + " { name: \"shop\", id: 5 }",
+                refusal(() -> safePoints.setGlobalBarrier(Bytes.utf8("br"), 19, 60)));
+        safePoints.setGlobalBarrier(Bytes.utf8("br"), 25, 60).join();
+        assertEquals(25, safePoints.advanceTxnSafePoint(5, 40).join().reached());
+    }
+
+    @Test
+    void sessionsOfOldTidbServersHoldTheSafePointBack() {
+        kv.with("/tidb/server/minstartts/tidb-1", "50")
+                .with("/tidb/server/minstartts/tidb-0", "70");
+        GcRules.TxnAdvance advance = safePoints.advanceTxnSafePoint(SHARED, 90).join();
+        assertEquals(50, advance.reached());
+        assertEquals("TiDBMinStartTS { Key: \"tidb-1\", MinStartTS: 50 }", BlockerText.of(advance));
+    }
+
+    @Test
+    void whoBlocksIsToldInThePresentWords() {
+        safePoints.setBarrier(SHARED, Bytes.utf8("c\u00e9"), 50, 60).join();
+        assertEquals(
+                "GCBarrier { BarrierID: \"c\\u00e9\", BarrierTS: 50, ExpirationTime:"
+                        + " \"1970-01-01 00:17:40 +0000 UTC\" }",
+                BlockerText.of(safePoints.advanceTxnSafePoint(SHARED, 90).join()));
+    }
+
+    @Test
+    void manyAtOnceAreDecidedOneAfterTheOther() {
+        List<CompletableFuture<Barrier>> barriers = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            barriers.add(safePoints.setBarrier(SHARED, Bytes.utf8("b" + i), 100 + i, 60));
+        }
+        barriers.forEach(CompletableFuture::join);
+        assertEquals("50", kv.get("/pd/7/gc/gc_state_revision"));
+        assertEquals(100, safePoints.advanceTxnSafePoint(SHARED, 900).join().reached());
+    }
+
+    @Test
+    void aMemberThatDoesNotLeadWritesNothing() {
+        kv.leads = false;
+        Throwable failure =
+                assertThrows(
+                                CompletionException.class,
+                                () -> safePoints.advanceTxnSafePoint(SHARED, 9).join())
+                        .getCause();
+        assertEquals(PlacementException.class, failure.getClass());
+        assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
+    }
+
+    @Test
+    void oldServicesKeepSafePointsOfTheirOwn() {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        assertEquals("gc_worker 100", updated(services, "gc_worker", 100, Barrier.NEVER));
+        assertEquals("gc_worker 100", updated(services, "cdc", 105, 60));
+        assertEquals("cdc 105", updated(services, "gc_worker", 120, Barrier.NEVER));
+        // Too late: the caller sees it by the answer.
+        assertEquals("gc_worker 105", updated(services, "lightning", 50, 60));
+        assertNull(kv.get("/pd/7/gc/safe_point/service/lightning"));
+        assertEquals("gc_worker 105", updated(services, "cdc", 0, 0));
+        assertEquals("gc_worker 105", updated(services, "native_br", 110, 60));
+        assertEquals("native_br 110", updated(services, "gc_worker", 120, Barrier.NEVER));
+        assertEquals(
+                "TTL of gc_worker's service safe point must be infinity",
+                refusal(() -> services.update(SHARED, Bytes.utf8("gc_worker"), 130, 60)));
+    }
+
+    @Test
+    void aBarrierThatWouldNotLastIsRefusedWhateverItsKeyspace() {
+        Refusal refused =
+                assertThrows(
+                        Refusal.class,
+                        () -> safePoints.setBarrier(99, Bytes.utf8(""), 2, -1).join());
+        assertEquals(
+                "[PD:common:ErrInvalidArgument]invalid argument for ttl: 0s", refused.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, 5})
+    void idsThatDifferOnlyInInvalidUtf8AreDifferentServices(long keyspace) {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        Bytes first = Bytes.wrap(new byte[] {'b', (byte) 0xff});
+        services.update(keyspace, first, 6_000, 60).join();
+        services.update(keyspace, Bytes.wrap(new byte[] {'b', (byte) 0xfe}), 9_000, 60).join();
+        assertEquals(
+                new ServiceSafePoints.Smallest(first, 6_000),
+                services.update(keyspace, GcRules.COLLECTOR, 8_000, Barrier.NEVER).join());
+        services.update(keyspace, first, 0, 0).join();
+        assertEquals(9_000, safePoints.advanceTxnSafePoint(keyspace, 10_000).join().reached());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, 5})
+    void anyNumberOfExpiredBarriersIsRemovedByOneAdvance(long keyspace) {
+        SafePoints earlier = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 0);
+        for (int i = 0; i < 5_000; i++) {
+            earlier.setBarrier(keyspace, Bytes.utf8("b" + i), 10, 1).join();
+        }
+        for (int i = 0; i < 200; i++) {
+            earlier.setGlobalBarrier(Bytes.utf8("g" + i), 10, 1).join();
+        }
+        safePoints.setBarrier(keyspace, Bytes.utf8("z"), 50, 60).join();
+        assertEquals(50, safePoints.advanceTxnSafePoint(keyspace, 90).join().reached());
+        GcState state = safePoints.state(keyspace, true).join().state();
+        assertEquals(Set.of(Bytes.utf8("z")), state.barriers().keySet());
+        assertEquals(Map.of(), state.globalBarriers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "junk",
+                "[]",
+                "{\"expired_at\":1}",
+                "{\"safe_point\":-5,\"barrier_ts\":-5}",
+                "{\"safe_point\":95,\"expired_at\":1.5,\"barrier_ts\":95,\"expiration_time\":1.5}"
+            })
+    void anUnreadableBarrierBlocksUntilItIsDeleted(String value) {
+        UnreadableKeys unreadable = new UnreadableKeys();
+        SafePoints gc =
+                new SafePoints(
+                        kv,
+                        new KeyspaceDirectory(() -> keyspaces),
+                        () -> 1_000_000,
+                        Runnable::run,
+                        unreadable);
+        Bytes id = Bytes.utf8("bad");
+        gc.advanceTxnSafePoint(SHARED, 10).join();
+        kv.with("/pd/7/gc/safe_point/service/bad", value)
+                .with("/pd/7/gc/global_gc_barriers/bad", value)
+                .with("/pd/7/gc/gc_state_revision", value);
+        gc.setBarrier(SHARED, Bytes.utf8("good"), 80, 60).join();
+        assertEquals(10, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+        assertEquals(2, unreadable.reasons().size());
+        gc.removeService(id).join();
+        assertEquals(10, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+        gc.deleteGlobalBarrier(id).join();
+        assertEquals(Map.of(), unreadable.reasons());
+        assertEquals(80, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+    }
+
+    @Test
+    void anExpiryTooLargeForMillisecondsIsInTheFuture() {
+        kv.with(
+                "/pd/7/gc/safe_point/service/far",
+                "{\"expired_at\":9223372036854775806,\"safe_point\":7}");
+        GcRules.TxnAdvance advance = safePoints.advanceTxnSafePoint(SHARED, 90).join();
+        assertEquals(7, advance.reached());
+        assertEquals(
+                "GCBarrier { BarrierID: \"far\", BarrierTS: 7, ExpirationTime: \"<nil>\" }",
+                BlockerText.of(advance));
+    }
+
+    @Test
+    void anIdleSessionDoesNotHideABusyOne() {
+        kv.with("/tidb/server/minstartts/idle", "0").with("/tidb/server/minstartts/busy", "70");
+        assertEquals(70, safePoints.advanceTxnSafePoint(SHARED, 90).join().reached());
+    }
+
+    @Test
+    void changesBeyondTheQueueAreRefusedAndTheRestComplete() {
+        Deque<Runnable> reads = new ArrayDeque<>();
+        SafePoints gc =
+                new SafePoints(
+                        kv,
+                        new KeyspaceDirectory(() -> keyspaces),
+                        () -> 0,
+                        reads::add,
+                        new UnreadableKeys());
+        List<CompletableFuture<?>> changes = new ArrayList<>();
+        for (int i = 0; i < GcStore.WAITING_MAX + 2; i++) {
+            changes.add(gc.advanceTxnSafePoint(SHARED, i));
+        }
+        assertTrue(changes.remove(changes.size() - 1).isCompletedExceptionally());
+        while (!reads.isEmpty()) {
+            reads.poll().run();
+        }
+        changes.forEach(CompletableFuture::join);
+        assertEquals("4096", kv.get("/tidb/store/gcworker/saved_safe_point"));
+    }
+
+    private static String updated(ServiceSafePoints services, String id, long ts, long ttl) {
+        ServiceSafePoints.Smallest smallest =
+                services.update(SHARED, Bytes.utf8(id), ts, ttl).join();
+        return smallest.service() + " " + smallest.ts();
+    }
+}

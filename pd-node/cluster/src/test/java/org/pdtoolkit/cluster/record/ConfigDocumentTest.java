@@ -1,0 +1,58 @@
+package org.pdtoolkit.cluster.record;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.rule.GoTime;
+
+class ConfigDocumentTest {
+    private static ConfigDocument document(String json) {
+        return ConfigDocument.of(Records.of(Map.of(Records.CONFIG, Bytes.utf8(json))));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everySettingComesBackAsItWasWritten(Setting setting) {
+        ConfigDocument written = ConfigDocument.of(Records.NONE).with(setting, setting.standard());
+        Settings read = document(written.encode().toUtf8()).settings();
+        assertEquals(setting.standard(), read.get(setting));
+    }
+
+    @Test
+    void settingsStandAsPdWritesThem() {
+        ConfigDocument document =
+                document("{\"later\":[1.5,null],\"schedule\":{\"x\":18446744073709551615}}")
+                        .with(Setting.SPLIT_MERGE_INTERVAL, 3_600_000L)
+                        .with(Setting.HALT_SCHEDULING, true)
+                        .with(Setting.LOCATION_LABELS, List.of("zone", "host"))
+                        .withStoreLimit(1, new ConfigDocument.StoreLimit(15, 7.5));
+        assertEquals(
+                "{\"later\":[1.5,null],\"schedule\":{\"x\":18446744073709551615,"
+                        + "\"split-merge-interval\":\"1h0m0s\",\"halt-scheduling\":\"true\","
+                        + "\"store-limit\":{\"1\":{\"add-peer\":15,\"remove-peer\":7.5}}},"
+                        + "\"replication\":{\"location-labels\":\"zone,host\"}}",
+                document.encode().toUtf8());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,0s",
+        "10,10ms",
+        "1500,1.5s",
+        "60000,1m0s",
+        "600000,10m0s",
+        "90061001,25h1m1.001s"
+    })
+    void durationsReadAsInGo(long millis, String text) {
+        assertEquals(text, GoTime.duration(millis));
+    }
+}

@@ -1,0 +1,163 @@
+package org.pdtoolkit.cluster.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.support.MemoryKv;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreStats;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSync;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSyncState;
+import org.pdtoolkit.wire.replication_modepb.RegionReplicationState;
+import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
+import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
+import org.pdtoolkit.wire.replication_modepb.StoreDRAutoSyncStatus;
+
+/** A cluster that loses its second place, goes on without it, and has it back. */
+class ReplicationModeTest {
+    private static final String SETTINGS =
+            "{\"replication-mode\":{\"replication-mode\":\"dr-auto-sync\",\"dr-auto-sync\":{"
+                    + "\"label-key\":\"zone\",\"primary\":\"z1\",\"dr\":\"z2\","
+                    + "\"pause-region-split\":\"true\",\"wait-store-timeout\":\"1m0s\"}}}";
+
+    private final ReplicationRecords records = new ReplicationRecords();
+    private final ScriptedScheduling cluster = new ScriptedScheduling(records);
+    private long now = 1_700_000_000_000L;
+    private final ReplicationMode mode =
+            new ReplicationMode(cluster, new ScriptedPlacement(), records, () -> now);
+
+    @BeforeEach
+    void stores() {
+        for (long id = 1; id <= 3; id++) {
+            Map<String, String> labels = Map.of("zone", id < 3 ? "z1" : "z2");
+            cluster.scheduling
+                    .cluster()
+                    .stores()
+                    .put(new Store(StoreInfo.of(id, "store" + id, labels)));
+        }
+        cluster.report(Region.builder(1).epoch(new Epoch(1, 1)).build());
+        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+    }
+
+    private DRAutoSync told() {
+        ReplicationStatus status = mode.status().join();
+        assertTrue(status.hasDrAutoSync());
+        return status.getDrAutoSync();
+    }
+
+    /** Lets a minute pass in which some stores are heard. */
+    private void minute(long... heard) {
+        Cluster state = cluster.scheduling.cluster();
+        now += 60_001;
+        state.now(state.now() + 60_001);
+        for (long id : heard) {
+            state.stores().get(id).heartbeat(StoreStats.NONE, state.now());
+        }
+        mode.tick();
+    }
+
+    private void storesKnow(long... ids) {
+        DRAutoSync status = told();
+        for (long id : ids) {
+            mode.storeReported(
+                    id,
+                    StoreDRAutoSyncStatus.newBuilder()
+                            .setState(status.getState())
+                            .setStateId(status.getStateId())
+                            .build());
+        }
+        mode.tick();
+    }
+
+    private void recover() {
+        mode.regionReported(
+                1,
+                RegionReplicationStatus.newBuilder()
+                        .setState(RegionReplicationState.INTEGRITY_OVER_LABEL)
+                        .setStateId(told().getStateId())
+                        .build());
+        mode.tick();
+    }
+
+    @Test
+    void aMajorityCountsUntilSomethingElseIsSet() {
+        assertEquals(ReplicationStatus.getDefaultInstance(), mode.status().join());
+        minute(1, 2, 3);
+        assertEquals(ReplicationStatus.getDefaultInstance(), mode.status().join());
+        assertFalse(mode.splitsPaused());
+    }
+
+    @Test
+    void theSecondPlaceIsLostAndFoundAgain() {
+        cluster.with(Records.CONFIG, Bytes.utf8(SETTINGS));
+        DRAutoSync first = told();
+        assertEquals(DRAutoSyncState.SYNC_RECOVER, first.getState());
+        assertEquals("zone", first.getLabelKey());
+        assertEquals(60, first.getWaitSyncTimeoutHint());
+        assertTrue(mode.splitsPaused());
+        minute(1, 2, 3);
+        minute(1, 2, 3);
+        recover();
+        assertEquals(DRAutoSyncState.SYNC, told().getState());
+        assertTrue(told().getStateId() > first.getStateId());
+        assertFalse(mode.splitsPaused());
+
+        minute(1, 2);
+        assertEquals(DRAutoSyncState.ASYNC_WAIT, told().getState());
+        assertEquals(List.of(1L, 2L), told().getAvailableStoresList());
+        storesKnow(1);
+        assertEquals(DRAutoSyncState.ASYNC_WAIT, told().getState());
+        storesKnow(2);
+        assertEquals(DRAutoSyncState.ASYNC, told().getState());
+
+        minute(1, 2, 3);
+        assertEquals(DRAutoSyncState.SYNC_RECOVER, told().getState());
+        recover();
+        assertEquals(DRAutoSyncState.SYNC, told().getState());
+    }
+
+    @Test
+    void whatIsStoredIsReadAgain() {
+        cluster.with(Records.CONFIG, Bytes.utf8(SETTINGS));
+        cluster.with(
+                DrRecord.PATH,
+                Bytes.utf8(
+                        "{\"state\":\"async\",\"state_id\":44,\"async_start\":"
+                                + "\"2023-11-14T23:13:20+01:00\",\"available_stores\":[1,2]}"));
+        assertEquals(DRAutoSyncState.ASYNC, told().getState());
+        assertEquals(44, told().getStateId());
+        assertEquals(now, DrRecord.of(cluster.records()).orElseThrow().sinceMillis());
+    }
+
+    @Test
+    void everyMemberKeepsTheStatusInAFile(@TempDir Path dir) throws IOException {
+        MemoryKv kv = new MemoryKv();
+        DrStateFile file = new DrStateFile(kv, dir, Runnable::run);
+        kv.with("/pd/7/" + DrRecord.PATH, "{\"state\":\"sync\",\"state_id\":4}");
+        file.tick();
+        assertFalse(Files.exists(dir.resolve("DR_STATE")));
+        kv.with("/pd/7/config", SETTINGS);
+        file.tick();
+        kv.with("/pd/7/" + DrRecord.PATH, "{\"state\":\"async\",\"state_id\":5}");
+        file.tick();
+        assertEquals(
+                "{\"state\":\"async\",\"state_id\":5}", Files.readString(dir.resolve("DR_STATE")));
+    }
+}

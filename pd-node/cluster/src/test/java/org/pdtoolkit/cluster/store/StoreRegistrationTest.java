@@ -1,0 +1,152 @@
+package org.pdtoolkit.cluster.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.record.StoreVersion;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.StoreLimits;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreLabel;
+
+class StoreRegistrationTest {
+    private final ScriptedScheduling cluster =
+            new ScriptedScheduling(new ConfigRecords(), new StoreRecords());
+    private final StoreDirectory stores = new StoreDirectory(cluster);
+    private final StoreRegistration registration = new StoreRegistration(cluster, stores);
+
+    private static Store.Builder store(long id, String version, String... labels) {
+        Store.Builder store =
+                Store.newBuilder().setId(id).setAddress("host" + id + ":1").setVersion(version);
+        for (String label : labels) {
+            String[] parts = label.split("=", 2);
+            store.addLabels(StoreLabel.newBuilder().setKey(parts[0]).setValue(parts[1]));
+        }
+        return store;
+    }
+
+    private void put(Store.Builder store) {
+        cluster.change(state -> registration.decide(store.build())).join();
+    }
+
+    private String refusal(Store.Builder store) {
+        var thrown = assertThrows(CompletionException.class, () -> put(store));
+        return ((Refusal) thrown.getCause()).getMessage();
+    }
+
+    private String clusterVersion() {
+        return cluster.scheduling.cluster().settings().text(Setting.CLUSTER_VERSION);
+    }
+
+    @Test
+    void theClusterHasTheVersionOfItsOldestStore() {
+        put(store(1, "8.5.1"));
+        assertEquals("8.5.1", clusterVersion());
+        put(store(2, "8.5.0"));
+        assertEquals("8.5.0", clusterVersion());
+        put(store(2, "v9.0.0"));
+        assertEquals("8.5.1", clusterVersion());
+        assertEquals(
+                "version should compatible with version  8.5.1, got 8.4.9",
+                refusal(store(3, "8.4.9")));
+        assertNull(stores.get(3), "a refused store leaves nothing behind");
+    }
+
+    @Test
+    void everyStoreGetsItsLimitsOnceAndTiFlashHigherOnes() {
+        put(store(1, "8.5.0"));
+        put(store(2, "8.5.0", "engine=tiflash"));
+        StoreLimits limits = cluster.scheduling.cluster().limits();
+        assertEquals(15, limits.rate(1, StoreLimits.Change.ADD_PEER));
+        assertEquals(30, limits.rate(2, StoreLimits.Change.REMOVE_PEER));
+    }
+
+    @Test
+    void aKnownStoreKeepsItsStateItsLabelsAndWhatOnlyNewerVersionsKnow() {
+        UnknownFieldSet newer =
+                UnknownFieldSet.newBuilder()
+                        .addField(
+                                99,
+                                UnknownFieldSet.Field.newBuilder()
+                                        .addLengthDelimited(ByteString.copyFromUtf8("later"))
+                                        .build())
+                        .build();
+        put(store(1, "8.5.0", "zone=z1", "host=h1").setUnknownFields(newer));
+        cluster.with(
+                Records.store(1),
+                org.pdtoolkit.bytes.Bytes.wrap(
+                        stores.get(1).toBuilder().setNodeStateValue(1).build().toByteArray()));
+        put(store(1, "8.5.0", "Zone=z2", "host=", "disk=ssd").setAddress("new:1"));
+        Store kept = stores.get(1);
+        assertEquals("new:1", kept.getAddress());
+        assertEquals(store(1, "", "zone=z2", "disk=ssd").getLabelsList(), kept.getLabelsList());
+        assertEquals(newer, kept.getUnknownFields());
+        assertEquals(
+                NodeState.SERVING, cluster.scheduling.cluster().stores().get(1).info().state());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    VERSION | ERROR
+                    abc     | abc is not in dotted-tri format
+                    1.2     | 1.2 is not in dotted-tri format
+                    1.x.3   | strconv.ParseInt: parsing "x": invalid syntax
+                    1.2.3-_ | failed to validate pre-release: _ is not a valid semver identifier
+                    """)
+    void aVersionThatIsNoneIsQuoted(String version, String error) {
+        String text = refusal(store(1, version));
+        assertTrue(text.endsWith("[PD:semver:ErrSemverNewVersion]" + error + ": " + error), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    LOWER        | HIGHER
+                    1.9.9        | 1.10.0
+                    5.0.0-alpha  | 5.0.0
+                    5.0.0-rc.2   | 5.0.0-rc.10
+                    5.0.0-1      | 5.0.0-alpha
+                    5.0.0-alpha  | 5.0.0-alpha.1
+                    """)
+    void versionsAreOrderedAsInGo(String lower, String higher) {
+        assertTrue(StoreVersion.parse(lower).compareTo(StoreVersion.parse(higher)) < 0);
+        assertTrue(StoreVersion.parse(higher).compareTo(StoreVersion.parse(lower)) > 0);
+    }
+
+    @Test
+    void strictLabelsAreThoseOfTheSettings() {
+        ConfigDocument strict =
+                ConfigDocument.of(Records.NONE)
+                        .with(Setting.STRICTLY_MATCH_LABEL, true)
+                        .with(Setting.LOCATION_LABELS, java.util.List.of("zone", "host"));
+        cluster.with(Records.CONFIG, strict.encode());
+        assertEquals(
+                "label configuration is incorrect, need to specify the key: host ",
+                refusal(store(1, "8.5.0", "zone=z1")));
+        assertEquals(
+                "key matching the label was not found in the PD, store label key: disk ",
+                refusal(store(1, "8.5.0", "zone=z1", "host=h1", "disk=ssd")));
+        put(store(1, "8.5.0", "zone=z1", "host=h1", "engine=tiflash"));
+    }
+}

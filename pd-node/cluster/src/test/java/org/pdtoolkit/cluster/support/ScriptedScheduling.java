@@ -1,0 +1,121 @@
+package org.pdtoolkit.cluster.support;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.RegionChange;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+
+/**
+ * The running cluster without threads and without a store: functions run at once, and what they
+ * write is true at once.
+ */
+public final class ScriptedScheduling implements PdScheduling {
+    private final AtomicLong ids = new AtomicLong(1_000);
+    private final List<RecordReader> readers;
+    private Records records = Records.NONE;
+
+    public final Scheduling scheduling =
+            new Scheduling(new Cluster(ids::incrementAndGet, new SplittableRandom(1)));
+
+    /** How many changes wrote something. */
+    public int written;
+
+    /** Told what became of each report. */
+    public Consumer<RegionChange> listener = change -> {};
+
+    public ScriptedScheduling(RecordReader... readers) {
+        this.readers = List.of(readers);
+    }
+
+    /** Puts a record there as if it had been stored before. */
+    public ScriptedScheduling with(String path, Bytes value) {
+        store(new Change.Writes().put(path, value).answer(true));
+        return this;
+    }
+
+    @Override
+    public synchronized <T> CompletableFuture<T> ask(Function<Scheduling, T> question) {
+        try {
+            return CompletableFuture.completedFuture(question.apply(scheduling));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public synchronized <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
+        return ask(state -> write(decision.apply(state)));
+    }
+
+    private <T> T write(Change<T> change) {
+        change.writes().forEach((path, value) -> value.ifPresent(it -> validate(path, it)));
+        return store(change);
+    }
+
+    /** As in the ledger, only a path that ends in a slash is a prefix. */
+    private static boolean reads(RecordReader reader, String path) {
+        return reader.paths().stream()
+                .anyMatch(own -> own.endsWith("/") ? path.startsWith(own) : path.equals(own));
+    }
+
+    private void validate(String path, Bytes value) {
+        for (RecordReader reader : readers) {
+            if (reads(reader, path)) {
+                reader.validate(path, value);
+            }
+        }
+    }
+
+    private <T> T store(Change<T> change) {
+        change.writes().keySet().forEach(scheduling.cluster().failures()::corrected);
+        written += change.writes().isEmpty() ? 0 : 1;
+        records = records.with(change.writes());
+        for (RecordReader reader : readers) {
+            Map<String, Boolean> its = new HashMap<>();
+            for (String path : change.writes().keySet()) {
+                if (reads(reader, path)) {
+                    its.put(path, true);
+                }
+            }
+            if (!its.isEmpty()) {
+                reader.read(new TreeSet<>(its.keySet()), records, scheduling);
+            }
+        }
+        return change.answer().apply(scheduling);
+    }
+
+    @Override
+    public synchronized Records records() {
+        return records;
+    }
+
+    @Override
+    public synchronized RegionReads regions() {
+        return scheduling.cluster().regions().snapshot();
+    }
+
+    @Override
+    public void whenRoom(Runnable next) {
+        next.run();
+    }
+
+    @Override
+    public synchronized void report(Region region) {
+        listener.accept(scheduling.regionHeartbeat(region));
+    }
+}

@@ -1,0 +1,129 @@
+package org.pdtoolkit.config;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.pdtoolkit.wire.ConfigValueException;
+
+/**
+ * Reads a TOML or YAML file into dotted keys and their values, which are validated later, all at
+ * once. PD's files are TOML, etcd's are YAML.
+ */
+public final class ConfigFile {
+    /** A file of this size is no configuration; do not read it into memory. */
+    public static final long FILE_BYTES_MAX = 1 << 20;
+
+    /** No setting nests deeper. */
+    private static final int VALUE_DEPTH_MAX = 4;
+
+    private ConfigFile() {}
+
+    /**
+     * Dotted keys in the order of the file.
+     *
+     * @throws ConfigValueException if the file cannot be read or is neither; the message names it
+     */
+    static Map<String, JsonNode> read(Path file) throws ConfigValueException {
+        JsonNode root;
+        try {
+            if (!Files.isRegularFile(file)) {
+                String kind = Files.exists(file) ? "is not a file" : "does not exist";
+                throw new ConfigValueException("configuration file " + file + " " + kind);
+            }
+            if (Files.size(file) > FILE_BYTES_MAX) {
+                throw new ConfigValueException(
+                        "configuration file " + file + " is larger than 1 MiB");
+            }
+            String text = TextFile.read(file);
+            root = isYaml(file) ? new YAMLMapper().readTree(text) : new TomlMapper().readTree(text);
+        } catch (JacksonException e) {
+            String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+            throw new ConfigValueException(
+                    "configuration file "
+                            + file
+                            + where
+                            + (isYaml(file) ? " is not YAML: " : " is not TOML: ")
+                            + e.getOriginalMessage());
+        } catch (CharacterCodingException e) {
+            throw new ConfigValueException("configuration file " + file + " is not UTF-8 text");
+        } catch (IOException e) {
+            throw new ConfigValueException("configuration file " + file + " cannot be read: " + e);
+        }
+        Map<String, JsonNode> values = new LinkedHashMap<>();
+        flatten("", root, values);
+        return values;
+    }
+
+    /** By its name, as etcd's files are called; JSON is YAML too. */
+    static boolean isYaml(Path file) {
+        return file.toString().toLowerCase(Locale.ROOT).matches(".*\\.(ya?ml|json)");
+    }
+
+    private static void flatten(String prefix, JsonNode node, Map<String, JsonNode> values) {
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            String key = prefix.isEmpty() ? field.getKey() : prefix + "." + field.getKey();
+            JsonNode value = field.getValue();
+            if (value.isObject()) {
+                flatten(key, value, values);
+            } else {
+                values.put(key, value);
+            }
+        }
+    }
+
+    /** Returns a value as Long, BigDecimal, Boolean, String, List, Map or null. */
+    static Object plain(JsonNode value) {
+        return plain(value, VALUE_DEPTH_MAX);
+    }
+
+    private static Object plain(JsonNode value, int depthLeft) {
+        if (value.isNull()) {
+            return null;
+        }
+        if (value.isBoolean()) {
+            return value.booleanValue();
+        }
+        if (value.isNumber() && Double.isFinite(value.doubleValue())) {
+            return value.isIntegralNumber() && value.canConvertToLong()
+                    ? (Object) value.longValue()
+                    : value.decimalValue();
+        }
+        if (value.isValueNode() || depthLeft == 0) {
+            return value.asText();
+        }
+        if (value.isArray()) {
+            List<Object> items = new ArrayList<>();
+            value.forEach(item -> items.add(plain(item, depthLeft - 1)));
+            return items;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        value.properties()
+                .forEach(
+                        field ->
+                                fields.put(field.getKey(), plain(field.getValue(), depthLeft - 1)));
+        return fields;
+    }
+
+    /** Returns a value as it would be written in a flag. */
+    static String text(JsonNode value) {
+        if (value.isNull()) {
+            return "";
+        }
+        if (!value.isArray()) {
+            return value.asText();
+        }
+        List<String> items = new ArrayList<>();
+        value.forEach(item -> items.add(item.isValueNode() ? item.asText() : item.toString()));
+        return String.join(",", items);
+    }
+}

@@ -1,0 +1,86 @@
+package org.pdtoolkit.config;
+
+import static org.pdtoolkit.config.ConfigKey.key;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.pdtoolkit.config.ConfigKey.Group;
+
+/** Rows of {@link ConfigSchema} for etcd's flags of the client port and the log. */
+public final class EtcdKeys {
+    private static final List<ConfigKey<?>> LIST = new ArrayList<>();
+    private static final Set<String> STREAMS =
+            Set.of("default", "stderr", "stdout", "systemd/journal");
+
+    public static final ConfigKey<Boolean> ENABLE_GRPC_GATEWAY =
+            key("enable-grpc-gateway", ConfigType.bool(), Group.MEMBER)
+                    .defaults("true")
+                    .doc("Serve etcd's API as JSON under /v3/ on the client port.")
+                    .into(LIST::add);
+
+    public static final ConfigKey<Long> GRPC_KEEPALIVE_MIN_TIME =
+            keepalive(
+                    "grpc-keepalive-min-time",
+                    "5s",
+                    "Shortest interval at which a gRPC client may ping; 0 means the default.");
+
+    public static final ConfigKey<Long> GRPC_KEEPALIVE_INTERVAL =
+            keepalive(
+                    "grpc-keepalive-interval",
+                    "2h",
+                    "Idle time after which a gRPC client is pinged, at least 10s; 0 means the"
+                            + " default.");
+
+    public static final ConfigKey<Long> GRPC_KEEPALIVE_TIMEOUT =
+            keepalive(
+                    "grpc-keepalive-timeout",
+                    "20s",
+                    "Time for the response to that ping before the connection is closed; 0 means"
+                            + " the default.");
+
+    public static final ConfigKey<Long> MAX_CONCURRENT_STREAMS =
+            key("max-concurrent-streams", ConfigType.count(0, 0xffff_ffffL), Group.STORAGE)
+                    .defaults("0")
+                    .doc(
+                            "Concurrent gRPC calls on one client connection, at most 100000; 0"
+                                    + " means 1000, with etcd-only 100000.")
+                    .into(LIST::add);
+
+    static final ConfigKey<List<String>> LOG_OUTPUTS =
+            key("log-outputs", ConfigType.words("TARGET"), Group.LOG)
+                    .alias("log-output")
+                    .doc(
+                            "etcd's form of log-file: the first file in the list is used. default,"
+                                    + " stderr, stdout and systemd/journal mean standard error.")
+                    .into(LIST::add);
+
+    static final ConfigKey<Boolean> DEBUG =
+            key("debug", ConfigType.bool(), Group.LOG)
+                    .defaults("false")
+                    .reloadable()
+                    .doc("The same as log-level debug.")
+                    .into(LIST::add);
+
+    static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
+
+    private EtcdKeys() {}
+
+    private static ConfigKey<Long> keepalive(String name, String time, String doc) {
+        return key(name, ConfigType.durationOrNanos(time), Group.MEMBER)
+                .defaults(time)
+                .doc(doc)
+                .into(LIST::add);
+    }
+
+    /** Returns the first file among the log outputs. */
+    static Optional<Path> logFile(NodeConfig config) {
+        return config.find(LOG_OUTPUTS).orElse(List.of()).stream()
+                .filter(target -> !STREAMS.contains(target) && target.indexOf(0) < 0)
+                .findFirst()
+                .map(Path::of);
+    }
+}

@@ -1,0 +1,244 @@
+package org.pdtoolkit.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Flags of etcd and file keys of pd-server that this node knows but does not use, so that both
+ * originals' command lines and files start it.
+ *
+ * <p>A key without effect on safety is accepted with a warning. One that makes PD or etcd stricter,
+ * such as a list of allowed certificate names, is refused unless it is switched off: going on
+ * without it would be less secure than the user asked for.
+ *
+ * <p>Names are facts of etcd 3.4 to 3.6 (its help text) and of pd-server 8 (its configuration
+ * types).
+ */
+public final class ForeignKeys {
+
+    /** What happens when the key is set. */
+    enum Effect {
+        /** Accepted, with a warning. */
+        IGNORED,
+        /** Refused as not supported yet, unless the value is empty, off or PD or etcd's default. */
+        REFUSED
+    }
+
+    private static final Set<String> ETCD_SWITCHES =
+            Set.of(
+                    "peer-client-cert-auth",
+                    "enable-log-rotation",
+                    "enable-pprof",
+                    "enable-v2",
+                    "initial-election-tick-advance",
+                    "socket-reuse-address",
+                    "socket-reuse-port",
+                    "unsafe-no-fsync",
+                    "auto-tls",
+                    "peer-auto-tls",
+                    "compact-hash-check-enabled",
+                    "initial-corrupt-check",
+                    "memory-mlock",
+                    "peer-skip-client-san-verification",
+                    "stop-grpc-service-on-defrag",
+                    "enable-lease-checkpoint",
+                    "enable-lease-checkpoint-persist",
+                    "txn-mode-write-with-shared-buffer",
+                    "enable-distributed-tracing");
+
+    private static final Set<String> ETCD_VALUES =
+            Set.of(
+                    "backend-batch-interval",
+                    "backend-batch-limit",
+                    "backend-bbolt-freelist-type",
+                    "bootstrap-defrag-threshold-megabytes",
+                    "client-cert-file",
+                    "client-key-file",
+                    // Those of etcd 0.4, which 3.5 still takes without a word.
+                    "cluster-active-size",
+                    "cluster-remove-delay",
+                    "cluster-sync-interval",
+                    "max-result-buffer",
+                    "max-retry-attempts",
+                    "peer-election-timeout",
+                    "peer-heartbeat-interval",
+                    "retry-interval",
+                    "snapshot",
+                    "compact-hash-check-time",
+                    "compaction-batch-limit",
+                    "compaction-sleep-interval",
+                    "distributed-tracing-address",
+                    "distributed-tracing-instance-id",
+                    "distributed-tracing-sampling-rate",
+                    "distributed-tracing-service-name",
+                    "downgrade-check-time",
+                    "enable-v2v3",
+                    "feature-gates",
+                    "listen-metrics-urls",
+                    "log-package-levels",
+                    "log-rotation-config-json",
+                    "logger",
+                    "max-snapshots",
+                    "max-txn-ops",
+                    "max-wals",
+                    "metrics",
+                    "peer-client-cert-file",
+                    "peer-client-key-file",
+                    "raft-read-timeout",
+                    "raft-write-timeout",
+                    "self-signed-cert-validity",
+                    "v2-deprecation",
+                    "wal-dir",
+                    "warning-apply-duration",
+                    "warning-unary-request-duration");
+
+    /** Flags that make etcd stricter, with the values that leave it as it is. */
+    private static final Map<String, List<String>> ETCD_STRICTER =
+            Map.ofEntries(
+                    Map.entry("auto-tls", List.of("false")),
+                    Map.entry("peer-auto-tls", List.of("false")));
+
+    /** Those of them that mean nothing where nothing speaks TLS. */
+    private static final Set<String> ONLY_WITH_TLS = Set.of("auto-tls", "peer-auto-tls");
+
+    private static final Map<String, List<String>> PD_STRICTER =
+            Map.of("security.encryption.data-encryption-method", List.of("plaintext"));
+
+    /** Flat keys of PD's first files, each with the one that counts if both are there. */
+    static final List<String[]> PD_OUTDATED =
+            List.of(
+                    new String[] {"log-level", "log.level"},
+                    new String[] {"log-file", "log.file.filename"});
+
+    /** Tables of pd-server's file and their keys; a star stands for any key below. */
+    private static final Map<String, String> PD_KEYS =
+            Map.ofEntries(
+                    Map.entry(
+                            "",
+                            "enable-dashboard enable-dynamic-config"
+                                    + " max-concurrent-tso-proxy-streamings namespace-classifier"
+                                    + " tso-proxy-recv-from-client-timeout"),
+                    Map.entry("labels", "*"),
+                    Map.entry("schedulers-payload", "*"),
+                    Map.entry("metering", "*"),
+                    Map.entry("metric", "job interval"),
+                    Map.entry(
+                            "log",
+                            "disable-timestamp development disable-caller disable-stacktrace"
+                                    + " disable-error-verbose sampling error-output-path timeout"
+                                    + " timeout-action"),
+                    Map.entry("log.sampling", "*"),
+                    Map.entry(
+                            "log.file",
+                            "log-rotate compression is-buffered buffer-size"
+                                    + " buffer-flush-interval"),
+                    Map.entry("security", "ssl-ca ssl-cert ssl-key"),
+                    Map.entry("security.encryption", "data-key-rotation-period"),
+                    Map.entry("security.encryption.master-key", "*"),
+                    Map.entry("pd-server", "trace-region-flow"),
+                    Map.entry(
+                            "schedule",
+                            "leader-schedule-strategy store-limit-mode disable-raft-learner"
+                                    + " disable-namespace-relocation"),
+                    Map.entry(
+                            "replication-mode.dr-auto-sync",
+                            "wait-sync-timeout wait-async-timeout"),
+                    Map.entry(
+                            "dashboard",
+                            "tidb-cacert-path tidb-cert-path tidb-key-path public-path-prefix"
+                                    + " temp-dir internal-proxy enable-telemetry"
+                                    + " enable-experimental disable-custom-prom-addr"),
+                    Map.entry("keyspace", "disable-raw-kv-region-split"));
+
+    /** Tables and top-level keys of pd-server's file that hold replicated settings. */
+    private static final Set<String> CLUSTER_SETTINGS =
+            Set.of(
+                    "schedule",
+                    "replication",
+                    "replication-mode",
+                    "label-property",
+                    "keyspace",
+                    "controller",
+                    "pd-server",
+                    "micro-service",
+                    "cluster-version");
+
+    private ForeignKeys() {}
+
+    /** What etcd's flag does here; empty if etcd has no such flag. */
+    static Optional<Effect> ofEtcdFlag(String spelling) {
+        String plain = plain(spelling);
+        if (ETCD_STRICTER.containsKey(plain)) {
+            return Optional.of(Effect.REFUSED);
+        }
+        boolean known = ETCD_SWITCHES.contains(plain) || ETCD_VALUES.contains(plain);
+        return known ? Optional.of(Effect.IGNORED) : Optional.empty();
+    }
+
+    /** What pd-server's dotted key does here; empty if its file has no such key. */
+    static Optional<Effect> ofFileKey(String dotted) {
+        if (PD_STRICTER.containsKey(dotted)) {
+            return Optional.of(Effect.REFUSED);
+        }
+        String table = dotted;
+        while (!table.isEmpty()) {
+            int dot = table.lastIndexOf('.');
+            String inner = table.substring(dot + 1);
+            table = dot < 0 ? "" : table.substring(0, dot);
+            List<String> keys = List.of(PD_KEYS.getOrDefault(table, "").split(" "));
+            boolean direct = dotted.equals(table.isEmpty() ? inner : table + "." + inner);
+            if (keys.contains("*") || (direct && keys.contains(inner))) {
+                return Optional.of(Effect.IGNORED);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a dotted key is meant as a replicated setting, known or not. */
+    static boolean isClusterSetting(String dotted) {
+        return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && ofFileKey(dotted).isEmpty();
+    }
+
+    /** Whether the value leaves a {@link Effect#REFUSED} key switched off. */
+    static boolean isOff(String key, String value) {
+        List<String> off = PD_STRICTER.getOrDefault(key, ETCD_STRICTER.get(plain(key)));
+        return value.isEmpty() || (off != null && off.contains(value));
+    }
+
+    /** Whether a {@link Effect#REFUSED} key has no effect on a node without TLS. */
+    static boolean needsTls(String key) {
+        return ONLY_WITH_TLS.contains(plain(key));
+    }
+
+    static boolean isEtcdSwitch(String spelling) {
+        return ETCD_SWITCHES.contains(plain(spelling));
+    }
+
+    /** Every spelling of etcd's flags, sorted, for the parser, the manual and suggestions. */
+    public static Set<String> etcdFlags() {
+        Set<String> flags = new TreeSet<>(ETCD_VALUES);
+        flags.addAll(ETCD_SWITCHES);
+        flags.addAll(ETCD_STRICTER.keySet());
+        return flags;
+    }
+
+    /** Dotted keys of pd-server's file by table, both sorted. */
+    static Map<String, List<String>> pdTables() {
+        Map<String, List<String>> tables = new TreeMap<>();
+        PD_KEYS.forEach(
+                (table, keys) ->
+                        tables.put(table, List.of(keys.split(" ")).stream().sorted().toList()));
+        return tables;
+    }
+
+    /** etcd 3.5 spells young flags with a prefix that 3.6 drops; both are the same flag. */
+    private static String plain(String spelling) {
+        return spelling.startsWith(CommandLineReader.EXPERIMENTAL)
+                ? spelling.substring(CommandLineReader.EXPERIMENTAL.length())
+                : spelling;
+    }
+}

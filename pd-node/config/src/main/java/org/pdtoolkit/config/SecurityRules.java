@@ -1,0 +1,271 @@
+package org.pdtoolkit.config;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pdtoolkit.net.auth.JwtTokens;
+import org.pdtoolkit.net.tls.CipherSuites;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFileException;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.wire.ConfigValueException;
+
+/** Rules about certificates, keys and tokens: files are read as the start would read them. */
+final class SecurityRules {
+    static final String CERTIFICATES_NEED_AUTHORITIES =
+            "--client-cert-auth and --peer-client-cert-auth need --trusted-ca-file";
+
+    private static final List<ConfigKey<Path>> FILES =
+            List.of(
+                    ConfigSchema.CACERT,
+                    ConfigSchema.CERT,
+                    ConfigSchema.KEY,
+                    ConfigSchema.PEER_CACERT,
+                    ConfigSchema.PEER_CERT,
+                    ConfigSchema.PEER_KEY);
+
+    private final NodeConfig config;
+    private final Set<ConfigKey<?>> given;
+    private final Set<ConfigKey<?>> broken;
+
+    /** Problems of files and certificates; the warnings, if none speaks TLS. */
+    private final List<String> problems;
+
+    /** Problems in any case. */
+    private final List<String> mistakes;
+
+    private final List<String> warnings;
+
+    /**
+     * As {@link ConfigRules}; what is found is added to both lists. It is no problem where nothing
+     * speaks TLS: then the files have no effect, and etcd starts too.
+     */
+    SecurityRules(
+            NodeConfig config,
+            Set<ConfigKey<?>> given,
+            Set<ConfigKey<?>> broken,
+            List<String> problems,
+            List<String> warnings) {
+        this.config = config;
+        this.given = given;
+        this.broken = broken;
+        this.problems = speaksTls(config) ? problems : warnings;
+        this.mistakes = problems;
+        this.warnings = warnings;
+    }
+
+    /** Whether one of the ports does. */
+    static boolean speaksTls(NodeConfig config) {
+        return Stream.of(
+                        ConfigSchema.CLIENT_URLS,
+                        ConfigSchema.CLIENT_HTTP_URLS,
+                        ConfigSchema.PEER_URLS)
+                .flatMap(row -> config.find(row).stream().flatMap(List::stream))
+                .anyMatch(url -> url.getScheme().equals("https"));
+    }
+
+    void check() {
+        if (known(ConfigSchema.AUTH_TOKEN, ConfigSchema.CLIENT_CERT_AUTH)) {
+            auth();
+        }
+        discovery();
+        if (FILES.stream().allMatch(this::known) && TlsKeys.ROWS.stream().allMatch(this::known)) {
+            if (speaksTls(config)) {
+                strictness();
+            } else {
+                TlsKeys.ROWS.stream().filter(given::contains).forEach(this::warnWithoutTls);
+            }
+            ports();
+        }
+    }
+
+    private boolean known(ConfigKey<?>... rows) {
+        return Stream.of(rows).noneMatch(broken::contains);
+    }
+
+    private void auth() {
+        try {
+            AuthToken token = AuthToken.parse(config.find(ConfigSchema.AUTH_TOKEN).orElseThrow());
+            if (token.signed()) {
+                JwtTokens.open(
+                        token.signMethod(),
+                        token.publicKey(),
+                        token.privateKey(),
+                        Duration.ofMillis(token.ttlMillis()));
+            }
+        } catch (ConfigValueException | IllegalArgumentException e) {
+            mistakes.add(e.getMessage());
+        }
+        if (config.find(ConfigSchema.CLIENT_CERT_AUTH).orElseThrow()
+                && config.security().caCert().isEmpty()) {
+            problems.add(CERTIFICATES_NEED_AUTHORITIES);
+        }
+    }
+
+    private void discovery() {
+        List<String> told = given.contains(ConfigSchema.DISCOVERY_ENDPOINTS) ? mistakes : warnings;
+        together(ConfigSchema.DISCOVERY_CERT, ConfigSchema.DISCOVERY_KEY, told);
+        readable(ConfigSchema.DISCOVERY_CACERT, told);
+        readable(ConfigSchema.DISCOVERY_CERT, told);
+        readable(ConfigSchema.DISCOVERY_KEY, told);
+        Optional<Path> cert = config.find(ConfigSchema.DISCOVERY_CERT).filter(this::isReadable);
+        Optional<Path> key = config.find(ConfigSchema.DISCOVERY_KEY).filter(this::isReadable);
+        if (cert.isPresent() && key.isPresent()) {
+            usable(
+                    new TlsFiles(
+                            cert.get(),
+                            key.get(),
+                            config.find(ConfigSchema.DISCOVERY_CACERT).filter(this::isReadable)),
+                    told);
+        }
+        config.find(ConfigSchema.DISCOVERY_KEY).ifPresent(this::warnIfPublic);
+    }
+
+    private void together(ConfigKey<?> one, ConfigKey<?> other, List<String> told) {
+        if (given.contains(one) != given.contains(other)) {
+            boolean first = given.contains(one);
+            told.add(
+                    String.format(
+                            "%s is set without %s: set both or none",
+                            first ? one : other, first ? other : one));
+        }
+    }
+
+    /** Texts are etcd's where it has one. */
+    private void strictness() {
+        exclusive(TlsKeys.CLIENT_CERT_ALLOWED_CN, TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME);
+        exclusive(TlsKeys.PEER_CERT_ALLOWED_CN, TlsKeys.PEER_CERT_ALLOWED_HOSTNAME);
+        exclusive(TlsKeys.CERT_ALLOWED_CN, TlsKeys.PEER_CERT_ALLOWED_HOSTNAME);
+        List<String> protocols = TlsSettings.protocols(config);
+        if (protocols.isEmpty()) {
+            problems.add(
+                    String.format(
+                            "min version (%s) is greater than max version (%s)",
+                            config.find(TlsKeys.TLS_MIN_VERSION).orElseThrow(),
+                            config.find(TlsKeys.TLS_MAX_VERSION).orElseThrow()));
+        }
+        List<String> suites = config.find(TlsKeys.CIPHER_SUITES).orElse(List.of());
+        if (!suites.isEmpty()) {
+            List<String> usable = CipherSuites.usable(suites);
+            if (config.find(TlsKeys.TLS_MIN_VERSION).orElseThrow().equals("TLS1.3")) {
+                problems.add("cipher suites cannot be configured when only TLS1.3 is enabled");
+            } else if (usable.isEmpty()) {
+                problems.add("cipher-suites: this JVM can use none of " + suites);
+            } else if (usable.size() < suites.size()) {
+                warnings.add("cipher-suites: of " + suites + " only " + usable + " can be used");
+            }
+        }
+        for (ConfigKey<?> row :
+                List.of(
+                        TlsKeys.CLIENT_CERT_ALLOWED_CN,
+                        TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
+                        TlsKeys.CLIENT_CRL_FILE)) {
+            warnWithoutAuthority(row, config.security());
+        }
+        for (ConfigKey<?> row :
+                List.of(
+                        TlsKeys.CERT_ALLOWED_CN,
+                        TlsKeys.PEER_CERT_ALLOWED_CN,
+                        TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
+                        TlsKeys.PEER_CRL_FILE)) {
+            warnWithoutAuthority(row, config.peerSecurity());
+        }
+        readable(TlsKeys.CLIENT_CRL_FILE, problems);
+        readable(TlsKeys.PEER_CRL_FILE, problems);
+    }
+
+    private void exclusive(ConfigKey<List<String>> names, ConfigKey<List<String>> hosts) {
+        if (given.contains(names) && given.contains(hosts)) {
+            problems.add(names + " and " + hosts + " are mutually exclusive");
+        }
+    }
+
+    private void warnWithoutAuthority(ConfigKey<?> row, NodeConfig.Security files) {
+        if (given.contains(row) && files.caCert().isEmpty()) {
+            warnings.add(
+                    "--"
+                            + row
+                            + " has no effect without trusted-ca-file: nobody shows a certificate");
+        }
+    }
+
+    private void warnWithoutTls(ConfigKey<?> row) {
+        if (!config.find(row).map(Object::toString).orElse("").equals(row.defaultText())) {
+            warnings.add("--" + row + " has no effect without TLS: no URL to listen on is https");
+        }
+    }
+
+    private void ports() {
+        together(ConfigSchema.CERT, ConfigSchema.KEY, problems);
+        together(ConfigSchema.PEER_CERT, ConfigSchema.PEER_KEY, problems);
+        FILES.forEach(row -> readable(row, problems));
+        config.find(ConfigSchema.KEY).ifPresent(this::warnIfPublic);
+        config.find(ConfigSchema.PEER_KEY).ifPresent(this::warnIfPublic);
+        boolean usable =
+                Stream.concat(
+                                FILES.stream(),
+                                Stream.of(TlsKeys.CLIENT_CRL_FILE, TlsKeys.PEER_CRL_FILE))
+                        .allMatch(row -> config.find(row).stream().allMatch(this::isReadable));
+        port(ConfigSchema.CLIENT_URLS, TlsSettings.clientPort(config), usable);
+        port(ConfigSchema.CLIENT_HTTP_URLS, TlsSettings.clientPort(config), usable);
+        port(ConfigSchema.PEER_URLS, TlsSettings.peers(config), usable);
+    }
+
+    /** Whether a port has the files that its URLs ask for, and whether these can be used. */
+    private void port(ConfigKey<List<URI>> row, Optional<TlsFiles> files, boolean readable) {
+        if (broken.contains(row)) {
+            return;
+        }
+        boolean speaksTls = false;
+        for (URI url : config.find(row).orElse(List.of())) {
+            boolean https = url.getScheme().equals("https");
+            speaksTls |= https;
+            if (https && files.isEmpty()) {
+                problems.add(row + ": " + url + " needs cert and key");
+            } else if (!https && files.isPresent()) {
+                warnings.add(row + ": " + url + " is served without TLS although cert is set");
+            }
+        }
+        if (files.isPresent() && readable) {
+            usable(files.get(), speaksTls ? problems : warnings);
+        }
+    }
+
+    private void usable(TlsFiles files, List<String> told) {
+        try {
+            TlsContexts.check(files);
+        } catch (TlsFileException e) {
+            if (!told.contains(e.getMessage())) {
+                told.add(e.getMessage());
+            }
+        }
+    }
+
+    private void readable(ConfigKey<Path> row, List<String> told) {
+        config.find(row)
+                .filter(file -> !isReadable(file))
+                .ifPresent(file -> told.add(row + ": cannot read file " + file));
+    }
+
+    private boolean isReadable(Path file) {
+        return Files.isReadable(file) && !Files.isDirectory(file);
+    }
+
+    private void warnIfPublic(Path keyFile) {
+        try {
+            if (Files.getPosixFilePermissions(keyFile).contains(PosixFilePermission.OTHERS_READ)) {
+                warnings.add("key: " + keyFile + " can be read by every user of this machine");
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            // The file is missing, which is a problem of its own, or has no such permissions.
+            return;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package org.pdtoolkit.config;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.pdtoolkit.net.tls.CipherSuites;
+import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.net.tls.TlsRules;
+
+/** TLS of each port and of the calls to others, as a configuration wants it. */
+public final class TlsSettings {
+    private TlsSettings() {}
+
+    /** Of the client port; empty without a certificate. */
+    public static Optional<TlsFiles> clientPort(NodeConfig config) {
+        return files(
+                config.security(),
+                rules(
+                        config,
+                        clientNames(config),
+                        TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
+                        TlsKeys.CLIENT_CRL_FILE));
+    }
+
+    /** Towards client ports. */
+    public static Optional<TlsFiles> toClientPorts(NodeConfig config) {
+        return clientPort(config).map(files -> files.with(files.rules().ofTransport()));
+    }
+
+    /** Of the peer port and towards peer ports. */
+    public static Optional<TlsFiles> peers(NodeConfig config) {
+        return files(
+                config.peerSecurity(),
+                rules(
+                        config,
+                        peerNames(config),
+                        TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
+                        TlsKeys.PEER_CRL_FILE));
+    }
+
+    /** Common names that members' certificates may have; empty for any. */
+    public static List<String> peerNames(NodeConfig config) {
+        return config.find(TlsKeys.PEER_CERT_ALLOWED_CN)
+                .or(() -> config.find(TlsKeys.CERT_ALLOWED_CN))
+                .orElse(List.of());
+    }
+
+    /**
+     * PD applies {@code cert-allowed-cn} to clients only if it has more than one name. Members call
+     * each other's client ports with {@code cert}, whose name the list need not have if they show
+     * another certificate to peers.
+     */
+    private static List<String> clientNames(NodeConfig config) {
+        List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());
+        Optional<List<String>> own = config.find(TlsKeys.CLIENT_CERT_ALLOWED_CN);
+        if (own.isPresent() || shared.size() <= 1) {
+            return own.orElse(List.of());
+        }
+        List<String> names = new ArrayList<>(shared);
+        config.security().cert().flatMap(CommonName::ofFile).ifPresent(names::add);
+        return names;
+    }
+
+    private static Optional<TlsFiles> files(NodeConfig.Security files, TlsRules rules) {
+        return files.cert()
+                .flatMap(
+                        cert ->
+                                files.key()
+                                        .map(
+                                                key ->
+                                                        new TlsFiles(
+                                                                cert, key, files.caCert(), rules)));
+    }
+
+    private static TlsRules rules(
+            NodeConfig config,
+            List<String> names,
+            ConfigKey<List<String>> hosts,
+            ConfigKey<Path> revoked) {
+        return new TlsRules(
+                protocols(config),
+                CipherSuites.usable(config.find(TlsKeys.CIPHER_SUITES).orElse(List.of())),
+                Set.copyOf(names),
+                Set.copyOf(config.find(hosts).orElse(List.of())),
+                config.find(revoked));
+    }
+
+    /** From the newest on; empty if the bounds exclude each other. */
+    static List<String> protocols(NodeConfig config) {
+        int oldest =
+                ConfigType.TLS_VERSIONS.indexOf(config.find(TlsKeys.TLS_MIN_VERSION).orElseThrow());
+        int newest =
+                config.find(TlsKeys.TLS_MAX_VERSION)
+                        .map(ConfigType.TLS_VERSIONS::indexOf)
+                        .orElse(ConfigType.TLS_VERSIONS.size() - 1);
+        return ConfigType.TLS_VERSIONS.stream()
+                .filter(
+                        v ->
+                                ConfigType.TLS_VERSIONS.indexOf(v) >= oldest
+                                        && ConfigType.TLS_VERSIONS.indexOf(v) <= newest)
+                .map(v -> v.replace("TLS", "TLSv"))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+}

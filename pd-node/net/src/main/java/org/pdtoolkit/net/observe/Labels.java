@@ -1,0 +1,35 @@
+package org.pdtoolkit.net.observe;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Labels in the form of the Prometheus text format: {@code store="1",type="region_score"}. */
+final class Labels {
+    private Labels() {}
+
+    static String text(Map<String, String> labels) {
+        StringBuilder text = new StringBuilder();
+        new TreeMap<>(labels).forEach((name, value) -> add(text, name, value));
+        return text.toString();
+    }
+
+    /**
+     * @param names as many as {@code values}, in the same order
+     */
+    static String text(String[] names, String... values) {
+        if (names.length != values.length) {
+            throw new IllegalArgumentException(names.length + " labels, " + values.length + " set");
+        }
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < names.length; i++) {
+            add(text, names[i], values[i]);
+        }
+        return text.toString();
+    }
+
+    private static void add(StringBuilder text, String name, String value) {
+        text.append(text.isEmpty() ? "" : ",").append(name).append("=\"");
+        text.append(value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"));
+        text.append('"');
+    }
+}

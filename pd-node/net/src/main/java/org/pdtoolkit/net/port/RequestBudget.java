@@ -1,0 +1,187 @@
+package org.pdtoolkit.net.port;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.net.work.BackgroundPool;
+
+/**
+ * Bounds the memory that large requests use, alone and together, and keeps them off the network
+ * loops. LIMITS.md states the limits for users.
+ *
+ * <p>A request uses memory in two stages. While it arrives and waits, its bytes are buffered off
+ * the heap; the request is refused when the buffers are full. Then its values are counted, without
+ * being built, and the request is admitted once the estimated size of its parsed form fits into the
+ * heap budget. A request that fits passes larger ones that wait.
+ *
+ * <p>Thread: any; never blocks.
+ */
+final class RequestBudget {
+    /** A request within both of these limits is parsed on its network loop and not accounted. */
+    static final int SMALL_BYTES = 16 << 10;
+
+    static final int SMALL_VALUES = 512;
+
+    /** A value takes at least two bytes, so a request of this size is small without a count. */
+    static final int UNCOUNTED_BYTES = 2 * SMALL_VALUES;
+
+    /** Heap per byte of a request: its copy, the parser's buffers and the parsed strings. */
+    private static final int BYTE_COST = 5;
+
+    /** Heap per value: an object and its slot in a list or map. */
+    private static final int VALUE_COST = 80;
+
+    private static final int THREADS = 2;
+    private static final int MIB = 1 << 20;
+
+    /** The budget of all ports, which share one heap. */
+    static final RequestBudget PROCESS =
+            new RequestBudget(
+                    Runtime.getRuntime().maxMemory(),
+                    Duration.ofSeconds(20),
+                    // Connections and their streams bound the queue.
+                    new BackgroundPool("large-request", THREADS, Integer.MAX_VALUE).executor());
+
+    private final long bufferedMax;
+    private final long requestCostMax;
+    private final Duration waitMax;
+    private final Executor workers;
+    private final AtomicLong buffered = new AtomicLong();
+
+    /** Guarded by this, as is {@link #available}. */
+    private final Set<Permit> waiting = new LinkedHashSet<>();
+
+    private long available;
+
+    RequestBudget(long heapBytes, Duration waitMax, Executor workers) {
+        this.bufferedMax = heapBytes / 4;
+        this.requestCostMax = heapBytes / 3;
+        // Leaves room for store heartbeats beside a request of the largest size.
+        this.available = heapBytes / 8 * 3;
+        this.waitMax = waitMax;
+        this.workers = workers;
+    }
+
+    /** Returns the size of the largest request that can be admitted. */
+    long requestBytesMax() {
+        return requestCostMax / BYTE_COST;
+    }
+
+    Executor workers() {
+        return workers;
+    }
+
+    /** Returns an empty reservation for the bytes of one request. */
+    Buffer buffer() {
+        return new Buffer();
+    }
+
+    /** Accounts for the buffered bytes of one request. Thread: one at a time. */
+    final class Buffer {
+        private long reserved;
+
+        /** Returns false, and releases the reservation, if there is no room for this size. */
+        boolean resize(long size) {
+            long growth = Math.max(0, size - SMALL_BYTES) - reserved;
+            if (growth == 0) {
+                return true;
+            }
+            reserved += growth;
+            if (buffered.addAndGet(growth) > bufferedMax && growth > 0) {
+                release();
+                return false;
+            }
+            return true;
+        }
+
+        void release() {
+            resize(0);
+        }
+    }
+
+    /**
+     * Waits for room on the heap for a request.
+     *
+     * @param values counts the request's values; runs on a worker
+     * @return completes on a worker, or fails with a {@link RequestRefusedException} as its cause
+     */
+    CompletableFuture<Permit> admit(long bytes, LongSupplier values) {
+        return CompletableFuture.supplyAsync(() -> cost(bytes, values.getAsLong()), workers)
+                .thenCompose(this::acquire)
+                .whenCompleteAsync((permit, failure) -> {}, workers);
+    }
+
+    private long cost(long bytes, long values) {
+        long cost = bytes * BYTE_COST + values * VALUE_COST;
+        if (cost > requestCostMax) {
+            throw RequestRefusedException.tooLarge(
+                    ("%d bytes with %d values need about %d MiB to parse; the limit is %d MiB,"
+                                    + " a third of the heap. Split the request or raise -Xmx")
+                            .formatted(bytes, values, cost / MIB + 1, requestCostMax / MIB));
+        }
+        return cost;
+    }
+
+    private CompletableFuture<Permit> acquire(long cost) {
+        Permit permit = new Permit(cost);
+        synchronized (this) {
+            if (cost <= available) {
+                available -= cost;
+                return CompletableFuture.completedFuture(permit);
+            }
+            waiting.add(permit);
+        }
+        return permit.granted
+                .orTimeout(waitMax.toMillis(), TimeUnit.MILLISECONDS)
+                .handle(
+                        (granted, timeout) -> {
+                            if (timeout != null && withdraw(permit)) {
+                                throw RequestRefusedException.busy();
+                            }
+                            return permit;
+                        });
+    }
+
+    /** Returns false if the permit was granted meanwhile. */
+    private synchronized boolean withdraw(Permit permit) {
+        return waiting.remove(permit);
+    }
+
+    /** Returns {@code cost} to the budget and removes the waiting permits that now fit. */
+    private synchronized List<Permit> refund(long cost) {
+        available += cost;
+        List<Permit> granted = new ArrayList<>();
+        for (Iterator<Permit> all = waiting.iterator(); all.hasNext(); ) {
+            Permit next = all.next();
+            if (next.cost <= available) {
+                available -= next.cost;
+                all.remove();
+                granted.add(next);
+            }
+        }
+        return granted;
+    }
+
+    /** One request's share of the heap. */
+    final class Permit {
+        private final long cost;
+        private final CompletableFuture<Void> granted = new CompletableFuture<>();
+
+        private Permit(long cost) {
+            this.cost = cost;
+        }
+
+        /** Must be called exactly once. */
+        void release() {
+            refund(cost).forEach(next -> next.granted.complete(null));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package org.pdtoolkit.net.port;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+
+/**
+ * The streams of one connection: sees each frame before gRPC does.
+ *
+ * <p>Thread: the connection's network loop.
+ */
+final class WireStreams extends Http2FrameListenerDecorator {
+    private final Http2ConnectionHandler grpc;
+    private final Http2Connection connection;
+    private final Http2Connection.PropertyKey key;
+    private final Http2Connection.PropertyKey inboundKey;
+    private final ByteCount bytes;
+    private final int sizeMax;
+    private final ProbePacer probes = new ProbePacer();
+
+    /** Whose headers gRPC is looking at; it starts the call meanwhile. */
+    private Http2Stream starting;
+
+    private ChannelHandlerContext context;
+
+    private WireStreams(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
+        super(grpc.decoder().frameListener());
+        this.grpc = grpc;
+        this.connection = grpc.connection();
+        this.key = connection.newKey();
+        this.bytes = bytes;
+        this.sizeMax = sizeMax;
+        this.inboundKey = connection.newKey();
+        connection.addListener(
+                new Http2ConnectionAdapter() {
+                    @Override
+                    public void onStreamClosed(Http2Stream stream) {
+                        Inbound inbound = stream.removeProperty(inboundKey);
+                        if (inbound != null) {
+                            inbound.buffer().release();
+                        }
+                    }
+                });
+    }
+
+    /** Accounts for the incomplete message of a stream. */
+    private record Inbound(MessageBoundaries boundaries, RequestBudget.Buffer buffer) {}
+
+    /**
+     * Puts itself between the frames of a connection and gRPC.
+     *
+     * @param sizeMax of a message that gRPC would take
+     */
+    static WireStreams before(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
+        WireStreams streams = new WireStreams(grpc, bytes, sizeMax);
+        grpc.decoder().frameListener(streams);
+        return streams;
+    }
+
+    /** Has to see what gRPC writes. */
+    ProbePacer probes() {
+        return probes;
+    }
+
+    @Override
+    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+        probes.onPing();
+        super.onPingRead(ctx, data);
+    }
+
+    /** The stream of the call that is being started, or null. */
+    WireStream starting() {
+        if (starting == null || !context.executor().inEventLoop()) {
+            return null;
+        }
+        WireStream stream =
+                new WireStream(context, grpc.encoder(), starting, bytes, sizeMax, probes);
+        starting.setProperty(key, stream);
+        return stream;
+    }
+
+    /** Returns what {@link #starting} has given to the call that is being started, or null. */
+    WireStream started() {
+        return starting == null ? null : starting.getProperty(key);
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext ctx,
+            int streamId,
+            Http2Headers headers,
+            int streamDependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean endStream)
+            throws Http2Exception {
+        context = ctx;
+        starting = connection.stream(streamId);
+        try {
+            super.onHeadersRead(
+                    ctx,
+                    streamId,
+                    headers,
+                    streamDependency,
+                    weight,
+                    exclusive,
+                    padding,
+                    endStream);
+        } finally {
+            starting = null;
+        }
+    }
+
+    @Override
+    public int onDataRead(
+            ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+            throws Http2Exception {
+        Http2Stream stream = connection.stream(streamId);
+        if (stream != null) {
+            account(stream, data);
+        }
+        WireStream wire = stream == null ? null : stream.getProperty(key);
+        if (wire == null) {
+            return super.onDataRead(ctx, streamId, data, padding, endOfStream);
+        }
+        int taken = wire.take(data);
+        if (!data.isReadable() && !endOfStream) {
+            return taken + padding;
+        }
+        wire.pass(data);
+        return taken + super.onDataRead(ctx, streamId, data, padding, endOfStream);
+    }
+
+    /** Resets the stream if its message cannot be buffered; clients see RESOURCE_EXHAUSTED. */
+    private void account(Http2Stream stream, ByteBuf data) throws Http2Exception {
+        Inbound inbound = stream.getProperty(inboundKey);
+        if (inbound == null) {
+            inbound = new Inbound(new MessageBoundaries(), RequestBudget.PROCESS.buffer());
+            stream.setProperty(inboundKey, inbound);
+        }
+        inbound.boundaries().advance(data);
+        if (!inbound.buffer().resize(inbound.boundaries().incompleteBytes())) {
+            throw Http2Exception.streamError(
+                    stream.id(), Http2Error.ENHANCE_YOUR_CALM, "too many large requests");
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package org.pdtoolkit.net.rest;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * Writes JSON byte for byte as PD's encoder does: an indent of two blanks, a newline at the end,
+ * {@code <}, {@code >} and {@code &} escaped, hex digits in lower case.
+ */
+public final class GoJson {
+    private static final JsonFactory FACTORY =
+            new JsonFactoryBuilder().characterEscapes(new Escapes()).rootValueSeparator("").build();
+    private static final DefaultIndenter TWO_BLANKS = new DefaultIndenter("  ", "\n");
+    private static final DefaultIndenter FOUR_BLANKS = new DefaultIndenter("    ", "\n");
+    private static final Separators SEPARATORS =
+            Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectEmptySeparator("")
+                    .withArrayEmptySeparator("");
+
+    private static final double EXPONENT_BELOW = 1e-6;
+    private static final double EXPONENT_FROM = 1e21;
+
+    private GoJson() {}
+
+    /** Writes one JSON value. */
+    public interface Content {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    /** Indented, newline at the end. */
+    public static byte[] indented(Content content) {
+        return indented(
+                TWO_BLANKS,
+                json -> {
+                    content.write(json);
+                    json.writeRaw('\n');
+                });
+    }
+
+    /** As the second API writes it: an indent of four blanks, no newline at the end. */
+    public static byte[] indentedWide(Content content) {
+        return indented(FOUR_BLANKS, content);
+    }
+
+    private static byte[] indented(DefaultIndenter indent, Content content) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            json.setPrettyPrinter(
+                    new DefaultPrettyPrinter(SEPARATORS)
+                            .withArrayIndenter(indent)
+                            .withObjectIndenter(indent));
+            content.write(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
+
+    /** A text as a JSON string without a newline behind it. */
+    public static byte[] compact(String text) {
+        return compact(json -> json.writeString(text));
+    }
+
+    /** Without blanks and without a newline at the end. */
+    public static byte[] compact(Content content) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            content.write(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
+
+    /** One value in the form of {@link org.pdtoolkit.wire.JsonTree}. */
+    public static void value(JsonGenerator json, Object value) throws IOException {
+        if (value instanceof Map<?, ?> fields) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                json.writeFieldName((String) field.getKey());
+                value(json, field.getValue());
+            }
+            json.writeEndObject();
+        } else if (value instanceof Collection<?> items) {
+            json.writeStartArray();
+            for (Object item : items) {
+                value(json, item);
+            }
+            json.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            json.writeBoolean(flag);
+        } else if (value instanceof Double || value instanceof BigDecimal) {
+            json.writeNumber(number(((Number) value).doubleValue()));
+        } else if (value instanceof Number number) {
+            json.writeNumber(number.toString());
+        } else if (value == null) {
+            json.writeNull();
+        } else {
+            json.writeString((String) value);
+        }
+    }
+
+    /**
+     * Formats a number as Go does: without a point when it has no fraction. JSON has no NaN and no
+     * infinity, so these become 0 and the largest finite number; one of them must not fail a list.
+     */
+    static String number(double value) {
+        if (!Double.isFinite(value)) {
+            return number(Double.isNaN(value) ? 0 : Math.copySign(Double.MAX_VALUE, value));
+        }
+        double size = Math.abs(value);
+        if (size != 0 && (size < EXPONENT_BELOW || size >= EXPONENT_FROM)) {
+            return String.valueOf(value).replace(".0E", "E").replace("E", size < 1 ? "e" : "e+");
+        }
+        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+    }
+
+    public static void unsignedField(JsonGenerator json, String name, long value)
+            throws IOException {
+        json.writeFieldName(name);
+        json.writeNumber(Long.toUnsignedString(value));
+    }
+
+    /** Leaves the field out when the text is empty. */
+    public static void optionalField(JsonGenerator json, String name, String value)
+            throws IOException {
+        if (!value.isEmpty()) {
+            json.writeStringField(name, value);
+        }
+    }
+
+    public static void arrayField(JsonGenerator json, String name, Collection<String> values)
+            throws IOException {
+        json.writeArrayFieldStart(name);
+        for (String value : values) {
+            json.writeString(value);
+        }
+        json.writeEndArray();
+    }
+
+    private static final class Escapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+        private static final char LINE_SEPARATOR = '\u2028';
+        private static final char PARAGRAPH_SEPARATOR = '\u2029';
+        private static final int CONTROLS = 0x20;
+
+        private final int[] ascii;
+
+        Escapes() {
+            ascii = standardAsciiEscapesForJSON();
+            for (int c = 0; c < CONTROLS; c++) {
+                if (ascii[c] == ESCAPE_STANDARD) {
+                    ascii[c] = ESCAPE_CUSTOM;
+                }
+            }
+            ascii['<'] = ESCAPE_CUSTOM;
+            ascii['>'] = ESCAPE_CUSTOM;
+            ascii['&'] = ESCAPE_CUSTOM;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii.clone();
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int c) {
+            if (c < ascii.length && ascii[c] == ESCAPE_CUSTOM
+                    || c == LINE_SEPARATOR
+                    || c == PARAGRAPH_SEPARATOR) {
+                return new SerializedString(String.format("\\u%04x", c));
+            }
+            return null;
+        }
+    }
+}

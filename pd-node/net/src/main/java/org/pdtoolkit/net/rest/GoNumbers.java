@@ -1,0 +1,75 @@
+package org.pdtoolkit.net.rest;
+
+import java.util.Set;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Numbers in paths and queries, refused in the words of Go's package strconv. */
+public final class GoNumbers {
+    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
+    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
+
+    private GoNumbers() {}
+
+    /** An id, which has no sign. */
+    public static long id(String text) {
+        if (text.matches("[0-9]+")) {
+            try {
+                return Long.parseUnsignedLong(text);
+            } catch (NumberFormatException e) {
+                throw refused("ParseUint", text, "value out of range");
+            }
+        }
+        throw refused("ParseUint", text, "invalid syntax");
+    }
+
+    /** An id in the path of those pages that have the other form for what they cannot read. */
+    public static long codedId(String text) {
+        try {
+            return id(text);
+        } catch (Refusal e) {
+            throw new BadBody(e.getMessage(), 0);
+        }
+    }
+
+    /** The same in a query, where the refusal also has its parts. */
+    public static long codedQueryId(String text) {
+        try {
+            return id(text);
+        } catch (Refusal e) {
+            throw BadBody.number("ParseUint", text, e.getMessage());
+        }
+    }
+
+    public static long whole(String text) {
+        return whole(text, "Atoi");
+    }
+
+    /**
+     * @param function of strconv that PD uses
+     */
+    public static long whole(String text, String function) {
+        if (text.matches("[+-]?[0-9]+")) {
+            try {
+                return Long.parseLong(text);
+            } catch (NumberFormatException e) {
+                throw refused(function, text, "value out of range");
+            }
+        }
+        throw refused(function, text, "invalid syntax");
+    }
+
+    public static boolean flag(String text) {
+        if (TRUE.contains(text)) {
+            return true;
+        }
+        if (FALSE.contains(text)) {
+            return false;
+        }
+        throw refused("ParseBool", text, "invalid syntax");
+    }
+
+    private static Refusal refused(String function, String text, String why) {
+        return new Refusal(RequestErrors.NUMBER, function, text, why);
+    }
+}

@@ -1,0 +1,14 @@
+package org.pdtoolkit.net.rest;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+
+/** Answers the requests of one route. */
+public interface HttpEndpoint {
+    /**
+     * @param variables decoded values of the route's placeholders, in order
+     */
+    CompletionStage<HttpReply> answer(HttpCall call, List<String> variables);
+}

@@ -1,0 +1,19 @@
+package org.pdtoolkit.net.rest;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Names in paths that clients encode twice, because PD decodes them twice. */
+public final class PathText {
+    private PathText() {}
+
+    public static String decoded(String segment) {
+        try {
+            return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(RequestErrors.URL, segment);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package org.pdtoolkit.net.rest;
+
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
+
+/** The forms in which PD answers. */
+public final class Replies {
+
+    public static final String JSON = "application/json; charset=UTF-8";
+    public static final String JSON_V2 = "application/json; charset=utf-8";
+    public static final String TEXT = "text/plain; charset=utf-8";
+
+    /** An object without fields. */
+    public static final GoJson.Content NO_DATA =
+            json -> {
+                json.writeStartObject();
+                json.writeEndObject();
+            };
+
+    private Replies() {}
+
+    public static HttpReply json(GoJson.Content content) {
+        return HttpReply.of(200, JSON, GoJson.indented(content));
+    }
+
+    /** A message: a JSON string and a newline. */
+    public static HttpReply message(int status, String text) {
+        return HttpReply.of(status, JSON, GoJson.indented(json -> json.writeString(text)));
+    }
+
+    /** The few answers of PD's pages that are plain text. */
+    public static HttpReply text(String text) {
+        return HttpReply.of(200, "text/plain; charset=UTF-8", text);
+    }
+
+    /** Any value in the form of {@link org.pdtoolkit.wire.JsonTree}. */
+    public static HttpReply tree(int status, Object value) {
+        return HttpReply.of(status, JSON, GoJson.indented(json -> GoJson.value(json, value)));
+    }
+
+    /**
+     * A refusal with a class of its own.
+     *
+     * @param code {@code input} or {@code internal}
+     */
+    public static HttpReply coded(int status, String code, String text, GoJson.Content data) {
+        return HttpReply.of(
+                        status,
+                        JSON,
+                        GoJson.indented(
+                                json -> {
+                                    json.writeStartObject();
+                                    json.writeStringField("code", code);
+                                    json.writeStringField("msg", text);
+                                    json.writeFieldName("data");
+                                    data.write(json);
+                                    json.writeEndObject();
+                                }))
+                .with("TiDB-Error-Code", code);
+    }
+
+    /** A refusal by a page. */
+    public static HttpReply refusal(ErrorRow row, Object... arguments) {
+        return message(row.httpStatus(), row.namedText(arguments));
+    }
+
+    /** A refusal before a page was reached: plain text, or a JSON string in the second API. */
+    public static HttpReply early(boolean v2, ErrorCatalogue row) {
+        return v2
+                ? HttpReply.of(row.httpStatus(), JSON_V2, GoJson.compact(row.namedText()))
+                : plain(row.httpStatus(), row.namedText() + "\n");
+    }
+
+    public static HttpReply plain(int status, String text) {
+        return HttpReply.of(status, TEXT, text).with("X-Content-Type-Options", "nosniff");
+    }
+
+    public static HttpReply notFound() {
+        return plain(404, "404 page not found\n");
+    }
+
+    /** The second API has a form of its own, as has that of resource groups. */
+    static HttpReply notFound(String path) {
+        return path.startsWith(Router.V2_ROOT) || path.startsWith(Router.RESOURCE_ROOT)
+                ? HttpReply.of(404, "text/plain", "404 page not found")
+                : notFound();
+    }
+}

@@ -1,0 +1,145 @@
+package org.pdtoolkit.net.tls;
+
+import java.math.BigInteger;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Java's checks of the other side's certificate, and what {@link TlsRules} demand of it.
+ *
+ * <p>Servers may have names with an underscore, as containers do and Go's clients accept: Java
+ * takes no certificate for such a name, whatever it says.
+ */
+final class CheckedTrust extends X509ExtendedTrustManager {
+    private final X509ExtendedTrustManager java;
+    private final TlsRules rules;
+    private final Set<BigInteger> revoked;
+
+    private CheckedTrust(X509ExtendedTrustManager java, TlsRules rules, Set<BigInteger> revoked) {
+        this.java = java;
+        this.rules = rules;
+        this.revoked = revoked;
+    }
+
+    /**
+     * @param revoked serial numbers that clients may show no more
+     */
+    static TrustManager[] of(TrustManager[] managers, TlsRules rules, Set<BigInteger> revoked) {
+        return Arrays.stream(managers)
+                .map(
+                        one ->
+                                one instanceof X509ExtendedTrustManager x
+                                        ? new CheckedTrust(x, rules, revoked)
+                                        : one)
+                .toArray(TrustManager[]::new);
+    }
+
+    /** As etcd, which asks both sides of a connection between members for one of the names. */
+    private void requireAllowed(X509Certificate leaf) throws CertificateException {
+        String name = rules.names().isEmpty() ? "" : CommonName.of(leaf);
+        if (!rules.names().isEmpty() && !rules.names().contains(name)) {
+            throw new CertificateException(
+                    "the common name " + name + " is none of those allowed: " + rules.names());
+        }
+        if (!rules.hosts().isEmpty()) {
+            for (String host : rules.hosts()) {
+                if (HostNames.include(leaf, host)) {
+                    return;
+                }
+            }
+            throw new CertificateException(
+                    "the certificate is not for " + rules.hosts() + " but " + HostNames.all(leaf));
+        }
+    }
+
+    /** etcd looks at the numbers alone, of the whole chain, and only where clients come in. */
+    private void requireClient(X509Certificate[] chain) throws CertificateException {
+        for (X509Certificate one : chain) {
+            if (revoked.contains(one.getSerialNumber())) {
+                throw new CertificateException(
+                        "certificate serial " + one.getSerialNumber().toString(16) + " revoked");
+            }
+        }
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        if (isOdd(engine.getPeerHost())) {
+            java.checkServerTrusted(chain, authType);
+            requireName(chain[0], engine.getPeerHost());
+        } else {
+            java.checkServerTrusted(chain, authType, engine);
+        }
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        String host =
+                socket instanceof SSLSocket secure && secure.getHandshakeSession() != null
+                        ? secure.getHandshakeSession().getPeerHost()
+                        : null;
+        if (isOdd(host)) {
+            java.checkServerTrusted(chain, authType);
+            requireName(chain[0], host);
+        } else {
+            java.checkServerTrusted(chain, authType, socket);
+        }
+        requireAllowed(chain[0]);
+    }
+
+    private static boolean isOdd(String host) {
+        return host != null && host.indexOf('_') >= 0;
+    }
+
+    private static void requireName(X509Certificate certificate, String host)
+            throws CertificateException {
+        if (!HostNames.include(certificate, host)) {
+            throw new CertificateException(
+                    "the certificate is not for " + host + " but " + HostNames.all(certificate));
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType, engine);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType, socket);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        java.checkServerTrusted(chain, authType);
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return java.getAcceptedIssuers();
+    }
+}

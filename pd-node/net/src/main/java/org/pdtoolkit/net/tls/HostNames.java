@@ -1,0 +1,46 @@
+package org.pdtoolkit.net.tls;
+
+import io.netty.util.NetUtil;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/** The names and addresses that a certificate was issued for; its common name is none of them. */
+final class HostNames {
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    private HostNames() {}
+
+    /** Whether {@code host} is one of them, a star standing for one word at the beginning. */
+    static boolean include(X509Certificate certificate, String host)
+            throws CertificateParsingException {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        String wanted = host.toLowerCase(Locale.ROOT);
+        int dot = wanted.indexOf('.');
+        String anyInDomain = dot > 0 ? "*" + wanted.substring(dot) : wanted;
+        for (List<?> name : all(certificate)) {
+            String text = name.get(1).toString().toLowerCase(Locale.ROOT);
+            boolean same =
+                    address == null
+                            ? name.get(0).equals(DNS_NAME)
+                                    && (text.equals(wanted) || text.equals(anyInDomain))
+                            : name.get(0).equals(IP_ADDRESS)
+                                    && Arrays.equals(
+                                            address,
+                                            NetUtil.createByteArrayFromIpAddressString(text));
+            if (same) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static Collection<List<?>> all(X509Certificate certificate) throws CertificateParsingException {
+        Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        return names == null ? List.of() : names;
+    }
+}

@@ -1,0 +1,63 @@
+package org.pdtoolkit.net.work;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/**
+ * Logs and counts the unexpected exceptions that this process has survived. Each one is a bug.
+ *
+ * <p>There is one per process, like the log itself. Thread: any.
+ */
+public final class FailureLog {
+    private static final Logger LOG = LogManager.getLogger(FailureLog.class);
+
+    /** A checker can fail for every region, so each source logs at most this often. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int ERROR_CHARS_MAX = 500;
+
+    private static final Map<String, Entry> ENTRIES = new TreeMap<>();
+    private static final Map<String, Long> LOGGED_AT_NANOS = new TreeMap<>();
+
+    /**
+     * The failures of one source since the process started.
+     *
+     * @param lastMillis unix time of the last one
+     */
+    public record Entry(String source, long count, long lastMillis, String lastError) {}
+
+    private FailureLog() {}
+
+    /**
+     * Records an exception that was contained.
+     *
+     * @param source the component that failed; becomes a metric label, so never a client's string
+     */
+    public static void record(String source, Throwable cause) {
+        String error = cause.toString();
+        long now = System.nanoTime();
+        long count;
+        synchronized (ENTRIES) {
+            Entry before = ENTRIES.get(source);
+            count = before == null ? 1 : before.count() + 1;
+            String brief = error.substring(0, Math.min(error.length(), ERROR_CHARS_MAX));
+            ENTRIES.put(source, new Entry(source, count, System.currentTimeMillis(), brief));
+            if (before != null && now - LOGGED_AT_NANOS.get(source) < LOG_INTERVAL_NANOS) {
+                return;
+            }
+            LOGGED_AT_NANOS.put(source, now);
+        }
+        LOG.error("internal error, the node continues: source={} count={}", source, count, cause);
+    }
+
+    /** Returns the sources that have failed, ordered by name. */
+    public static List<Entry> entries() {
+        synchronized (ENTRIES) {
+            return List.copyOf(ENTRIES.values());
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package org.pdtoolkit.net.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.net.support.Certificates;
+
+/** Both sides of a connection, from the same files. */
+@Tag("slow")
+class TlsContextsTest {
+    private static final long GONE_SECONDS = 10;
+
+    @TempDir private Path folder;
+    private X509Bundle authority;
+    private TlsFiles files;
+    private SSLServerSocket server;
+
+    @BeforeEach
+    void issue() throws Exception {
+        authority = Certificates.authority("CN=test authority");
+        write(node("localhost"));
+        Path ca = Files.writeString(folder.resolve("ca.pem"), authority.getRootCertificatePEM());
+        files =
+                new TlsFiles(
+                        folder.resolve("node.pem"), folder.resolve("node.key"), Optional.of(ca));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private X509Bundle node(String name) throws Exception {
+        return new CertificateBuilder()
+                .ecp256()
+                .subject("CN=node")
+                .addExtensionOctetString("2.5.29.17", false, dnsName(name))
+                .buildIssuedBy(authority);
+    }
+
+    /** The extension itself: the builder takes no name that it would not look up. */
+    private static byte[] dnsName(String name) {
+        byte[] text = name.getBytes(StandardCharsets.US_ASCII);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(new byte[] {0x30, (byte) (text.length + 2), (byte) 0x82});
+        out.write(text.length);
+        out.writeBytes(text);
+        return out.toByteArray();
+    }
+
+    private void write(X509Bundle node) throws IOException {
+        Files.writeString(folder.resolve("node.pem"), node.getCertificatePathPEM());
+        Files.writeString(folder.resolve("node.key"), node.getPrivateKeyPEM());
+    }
+
+    /** Answers each connection with one byte, as long as the test runs. */
+    private void serve() throws IOException {
+        server =
+                (SSLServerSocket)
+                        TlsContexts.calling(files)
+                                .getServerSocketFactory()
+                                .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        Thread answering =
+                new Thread(
+                        () -> {
+                            while (!server.isClosed()) {
+                                try (Socket socket = server.accept()) {
+                                    socket.getOutputStream().write(1);
+                                } catch (IOException e) {
+                                    // The client did not like us, or the test is over.
+                                    continue;
+                                }
+                            }
+                        });
+        answering.setDaemon(true);
+        answering.start();
+    }
+
+    private X509Certificate call(SSLContext context, String host) throws IOException {
+        Socket plain = new Socket(server.getInetAddress(), server.getLocalPort());
+        try (SSLSocket socket =
+                (SSLSocket)
+                        context.getSocketFactory()
+                                .createSocket(plain, host, server.getLocalPort(), true)) {
+            assertEquals(1, socket.getInputStream().read());
+            return (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            textBlock =
+                    """
+                    ISSUED_FOR,  CALLED,      FINE
+                    localhost,   localhost,   true
+                    localhost,   elsewhere,   false
+                    # Java alone refuses the next ones, whatever they are issued for.
+                    tidb_pd_1,   tidb_pd_1,   true
+                    tidb_pd_1,   tidb_pd_2,   false
+                    *.a.example, pd_1.a.example, true
+                    *.a.example, pd_1.b.example, false
+                    """)
+    void aServerIsToHaveACertificateForItsName(String issuedFor, String called, boolean fine)
+            throws Exception {
+        write(node(issuedFor));
+        serve();
+        var context = TlsContexts.calling(files);
+        if (fine) {
+            call(context, called);
+        } else {
+            assertThrows(SSLException.class, () -> call(context, called));
+        }
+    }
+
+    /** As people do it: one file after the other, and the first only half at first. */
+    @Test
+    void renewedFilesCountSoonAndNoCallFailsMeanwhile() throws Exception {
+        var context = TlsContexts.calling(files);
+        AtomicInteger reads = new AtomicInteger();
+        RenewedContext following =
+                new RenewedContext(
+                        new RenewedContext.Sources(
+                                Optional.of(files.certificate()),
+                                Optional.of(files.key()),
+                                files.authority(),
+                                TlsRules.NONE,
+                                false),
+                        file -> {
+                            reads.incrementAndGet();
+                            return PemFile.bytes(file);
+                        });
+        X509Bundle renewed = node("localhost");
+        BigInteger wanted = renewed.getCertificate().getSerialNumber();
+        var before = following.current();
+        String chain = renewed.getCertificatePathPEM();
+
+        Files.writeString(files.certificate(), chain.substring(0, chain.length() / 2));
+        TimeUnit.MILLISECONDS.sleep(1_500);
+        assertEquals(before, following.current(), "half a file counts");
+        Files.writeString(files.certificate(), chain);
+        TimeUnit.MILLISECONDS.sleep(1_500);
+        assertEquals(before, following.current(), "a certificate counts without its key");
+        Files.writeString(files.key(), renewed.getPrivateKeyPEM());
+
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(GONE_SECONDS);
+        while (following.current() == before) {
+            assertTrue(System.nanoTime() < end, "the old certificate is still there");
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        serve();
+        assertEquals(wanted, call(context, "localhost").getSerialNumber());
+
+        int read = reads.get();
+        long twoLooks = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2_500);
+        while (System.nanoTime() < twoLooks) {
+            following.current();
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        assertEquals(read, reads.get(), "files that did not change are read");
+    }
+
+    @Test
+    void aKeyOfAnotherCertificateIsRefused() throws Exception {
+        Files.writeString(files.key(), node("localhost").getPrivateKeyPEM());
+
+        TlsFileException refused =
+                assertThrows(TlsFileException.class, () -> TlsContexts.check(files));
+
+        for (Path file : new Path[] {files.certificate(), files.key()}) {
+            assertTrue(refused.getMessage().contains(file.toString()), refused.getMessage());
+        }
+        assertTrue(
+                refused.getMessage().contains("private key does not match public key"),
+                refused.getMessage());
+    }
+}

@@ -1,0 +1,114 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.net.rest.Router;
+
+/**
+ * One method on one path, as {@code routes.txt} describes it.
+ *
+ * @param path with its placeholders
+ * @param details by the words that the head of that file explains
+ */
+public record ApiRoute(
+        String group, String method, String path, String summary, Map<String, String> details) {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^}]*)}");
+    private static final Map<String, String> ROOTS =
+            Map.of("v1", "/pd/api/v1", "v2", "/pd/api/v2", "rm", "/resource-manager/api/v1");
+    private static final Map<String, ApiRoute> ALL = read();
+
+    public static List<ApiRoute> all() {
+        return List.copyOf(ALL.values());
+    }
+
+    /** The route of a page; its placeholders may have other names. */
+    public static Optional<ApiRoute> of(String method, String path) {
+        return Optional.ofNullable(ALL.get(key(method, path)))
+                .or(() -> Optional.ofNullable(ALL.get(key(Router.ANY, path))));
+    }
+
+    /** The name by which operators limit it. Source: {@code server/api/router.go} of PD. */
+    public Optional<String> name() {
+        return Optional.ofNullable(details.get("name"));
+    }
+
+    boolean built() {
+        return !group.equals("not built");
+    }
+
+    boolean writes() {
+        return built() && !method.equals("GET") && !method.equals(Router.ANY);
+    }
+
+    List<String> placeholders() {
+        return PLACEHOLDER.matcher(path).results().map(found -> found.group(1)).toList();
+    }
+
+    /** A path of the table in full, with a value for each placeholder. */
+    static String filled(String path, UnaryOperator<String> values) {
+        return PLACEHOLDER
+                .matcher(whole(path))
+                .replaceAll(found -> Matcher.quoteReplacement(values.apply(found.group(1))));
+    }
+
+    private static String whole(String path) {
+        return path.startsWith("/") ? path : ROOTS.get(path.substring(0, 2)) + path.substring(2);
+    }
+
+    private static String key(String method, String path) {
+        return method + " " + PLACEHOLDER.matcher(path).replaceAll("{}");
+    }
+
+    private static Map<String, ApiRoute> read() {
+        Map<String, ApiRoute> routes = new LinkedHashMap<>();
+        Map<String, String> details = Map.of();
+        String group = "";
+        for (String line : lines("routes.txt")) {
+            if (line.startsWith("[")) {
+                group = line.substring(1, line.length() - 1);
+            } else if (line.startsWith(" ")) {
+                String[] words = line.strip().split(" ", 2);
+                details.put(words[0], words[1]);
+            } else {
+                String[] words = line.split(" ", 3);
+                details = new HashMap<>();
+                for (String path : words[1].split(",")) {
+                    for (String method : words[0].split(",")) {
+                        routes.put(
+                                key(method, whole(path)),
+                                new ApiRoute(
+                                        group,
+                                        method,
+                                        whole(path),
+                                        words[2],
+                                        Collections.unmodifiableMap(details)));
+                    }
+                }
+            }
+        }
+        return routes;
+    }
+
+    /** The lines of a table beside this class, without comments. */
+    static List<String> lines(String resource) {
+        try (InputStream in = ApiRoute.class.getResourceAsStream(resource)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,288 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Records each request that may change something: who sent it, from where, its result, and the
+ * fields that differ on the page of its subject before and after it.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class Audit {
+    /** Names the member that passed a request on. */
+    public static final String REDIRECTOR = "PD-Redirector";
+
+    /** The name in the certificate that the caller showed to that member, percent-encoded. */
+    public static final String FORWARDED_NAME = "X-Forwarded-Certificate-Name";
+
+    /** The audit never holds up a request for longer at one step, also without a quorum. */
+    private static final long WAIT_MILLIS = 1_000;
+
+    private static final int NAME_CHARS_MAX = 128;
+    private static final int TEXT_CHARS_MAX = 1_024;
+    private static final int CHANGES_BYTES_MAX = 4_096;
+    private static final int PAGE_BYTES_MAX = 256 << 10;
+    private static final long LARGE_PAGE_REST_MILLIS = 600_000;
+
+    private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
+
+    /** The client port's budget for large requests bounds the queue. */
+    private static final BackgroundPool LARGE_BODIES =
+            new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
+
+    private final AuditLog log;
+    private final String member;
+    private final LongSupplier wallMillis;
+    private final Executor executor;
+
+    /** TiDB sets rules with each new table; reading all of them each time would cost the square. */
+    private final Map<String, Long> tooLargeUntil = new ConcurrentHashMap<>();
+
+    /**
+     * @param executor compares pages, so that the threads that answered them need not
+     */
+    public Audit(AuditLog log, String member, LongSupplier wallMillis, Executor executor) {
+        this.log = log;
+        this.member = member;
+        this.wallMillis = wallMillis;
+        this.executor = executor;
+    }
+
+    /** Answers with {@code page}, and records that if the route is one that changes things. */
+    public CompletionStage<HttpReply> around(
+            Router router,
+            HttpCall call,
+            ApiRoute route,
+            Supplier<CompletionStage<HttpReply>> page) {
+        return route.writes() ? new Request(router, call, route).run(page) : page.get();
+    }
+
+    private final class Request {
+        private final Router router;
+        private final HttpCall call;
+        private final ApiRoute route;
+
+        /** The page to compare, empty for none; then perhaps a pattern for its fields. */
+        private final String[] subject;
+
+        private final Map<String, Object> record;
+
+        /** The subject's path and query, computed once because it may need the body parsed. */
+        private String subjectTarget;
+
+        private Object before;
+        private String note = "";
+
+        Request(Router router, HttpCall call, ApiRoute route) {
+            this.router = router;
+            this.call = call;
+            this.route = route;
+            subject = route.details().getOrDefault("changes", "").split(" ");
+            record = described(call);
+        }
+
+        CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> page) {
+            // A member that removes itself cannot write afterwards.
+            boolean removal = route.group().equals("members") && route.method().equals("DELETE");
+            CompletionStage<Void> begun =
+                    removal
+                            ? store(0, "begun", List.of())
+                            : CompletableFuture.completedFuture(null);
+            CompletionStage<HttpReply> answer =
+                    begun.thenCompose(stored -> readSubject())
+                            .thenAccept(state -> before = state)
+                            .thenComposeAsync(read -> page.get(), pageExecutor());
+            return answer.exceptionally(FailureReplies::failed)
+                    .thenCompose(this::finish)
+                    .handle((stored, failure) -> answer)
+                    .thenCompose(same -> same);
+        }
+
+        /** Reading the subject ends on a shared thread, which must not parse a large body. */
+        private Executor pageExecutor() {
+            return call.body().length > INLINE_BODY_BYTES_MAX
+                    ? LARGE_BODIES.executor()
+                    : Runnable::run;
+        }
+
+        private CompletionStage<Void> finish(HttpReply reply) {
+            String result =
+                    reply.body().length > PAGE_BYTES_MAX
+                            ? beginning(reply.body())
+                            : text(Differences.parsed(reply.body()));
+            return readSubject()
+                    .thenCompose(after -> store(reply.status(), result, changes(after)));
+        }
+
+        private CompletionStage<Void> store(long status, String result, List<Object> changes) {
+            record.put("status", status);
+            record.put("result", cut(result, TEXT_CHARS_MAX));
+            record.put("changes", changes);
+            record.put("note", note);
+            return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        /** Null if the subject does not exist; sets the note if that cannot be told. */
+        private CompletionStage<Object> readSubject() {
+            if (wallMillis.getAsLong() < tooLargeUntil.getOrDefault(subject[0], 0L)) {
+                note = "too large to compare";
+            }
+            if (subject[0].isEmpty() || !note.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return CompletableFuture.completedFuture(subject[0])
+                    .thenApply(this::subjectTarget)
+                    .thenCompose(target -> router.read(call, target))
+                    .thenApply(this::rememberIfLarge)
+                    .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .handleAsync((reply, failure) -> state(reply), executor);
+        }
+
+        private String subjectTarget(String template) {
+            if (subjectTarget == null) {
+                String path = ApiRoute.filled(template, this::segment);
+                // The query may name the keyspace.
+                subjectTarget = path.contains("?") ? path : path + "?" + call.rawQuery();
+            }
+            return subjectTarget;
+        }
+
+        /** Runs also after the wait has timed out, which it does for the largest subjects. */
+        private HttpReply rememberIfLarge(HttpReply reply) {
+            if (reply.body().length > PAGE_BYTES_MAX) {
+                tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_PAGE_REST_MILLIS);
+            }
+            return reply;
+        }
+
+        private Object state(HttpReply reply) {
+            if (reply != null && reply.body().length > PAGE_BYTES_MAX) {
+                note = "too large to compare";
+                return null;
+            }
+            Object body = reply == null ? null : Differences.parsed(reply.body());
+            // PD answers 500 for much that is merely absent.
+            if (reply == null
+                    || (reply.status() >= 500
+                            && !text(body).matches("(?s).*not (found|exist).*"))) {
+                note = "could not be compared";
+                return null;
+            }
+            return reply.status() == 200 ? body : null;
+        }
+
+        private String segment(String name) {
+            int place = List.of(route.path().split("/")).indexOf("{" + name + "}");
+            if (place >= 0) {
+                return call.rawPath().split("/")[place];
+            }
+            return URLEncoder.encode(text(bodyField(name)), StandardCharsets.UTF_8)
+                    .replace("+", "%20");
+        }
+
+        /** Returns a string or number of the body, or null. */
+        private Object bodyField(String name) {
+            try {
+                Object value =
+                        JsonTree.parseRequest(call.body()) instanceof Map<?, ?> body
+                                ? body.get(name)
+                                : null;
+                return value instanceof String || value instanceof Number ? value : null;
+            } catch (IllegalArgumentException | JsonTree.LimitException malformed) {
+                return null;
+            }
+        }
+
+        private List<Object> changes(Object after) {
+            List<Object> changes = new ArrayList<>();
+            if (!note.isEmpty()) {
+                return changes;
+            }
+            Pattern wanted = Pattern.compile(subject.length > 1 ? subject[1] : "");
+            int bytes = 0;
+            for (Differences.Difference one : Differences.between(before, after)) {
+                if (!wanted.matcher(one.field()).lookingAt()) {
+                    continue;
+                }
+                Map<String, Object> change = new LinkedHashMap<>();
+                change.put("field", one.field());
+                change.put("before", one.before());
+                change.put("after", one.after());
+                bytes += JsonTree.encode(change).size();
+                if (bytes > CHANGES_BYTES_MAX) {
+                    note = "more changed than is listed";
+                    break;
+                }
+                changes.add(change);
+            }
+            return changes;
+        }
+    }
+
+    /** Any client can claim to pass a request on, so the connection itself is always named too. */
+    private Map<String, Object> described(HttpCall call) {
+        String address = call.client().getHostString();
+        boolean forwarded = call.field(REDIRECTOR).isPresent();
+        Map<String, Object> record = new LinkedHashMap<>();
+        record.put("time", Instant.ofEpochMilli(wallMillis.getAsLong()).toString());
+        record.put("member", member);
+        record.put("user", field(call, "X-Caller-User"));
+        record.put(
+                "program",
+                field(call, call.field("X-Caller-ID").isPresent() ? "X-Caller-ID" : "User-Agent"));
+        record.put("certificate", forwarded ? field(call, FORWARDED_NAME) : call.certificateName());
+        record.put("address", forwarded ? field(call, "X-Forwarded-For") : address);
+        record.put("via", forwarded ? (address + " " + call.certificateName()).strip() : "");
+        record.put("method", call.method());
+        record.put("target", cut(call.target(), TEXT_CHARS_MAX));
+        record.put("body", beginning(call.body()));
+        return record;
+    }
+
+    private static String field(HttpCall call, String name) {
+        String value = call.field(name).orElse("");
+        try {
+            return cut(URLDecoder.decode(value, StandardCharsets.UTF_8), NAME_CHARS_MAX);
+        } catch (IllegalArgumentException notEncoded) {
+            return cut(value, NAME_CHARS_MAX);
+        }
+    }
+
+    private static String text(Object value) {
+        return value instanceof String text ? text : JsonTree.encode(value).toUtf8();
+    }
+
+    /** Decodes only as much of a body as a record keeps. */
+    private static String beginning(byte[] body) {
+        int length = Math.min(body.length, 4 * (TEXT_CHARS_MAX + 1));
+        return cut(new String(body, 0, length, StandardCharsets.UTF_8), TEXT_CHARS_MAX);
+    }
+
+    private static String cut(String text, int charsMax) {
+        if (text.length() <= charsMax) {
+            return text;
+        }
+        return text.substring(0, text.offsetByCodePoints(charsMax + 1, -1)) + "...";
+    }
+}

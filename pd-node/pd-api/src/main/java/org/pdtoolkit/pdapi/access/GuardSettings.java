@@ -1,0 +1,160 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * What operators have set.
+ *
+ * @param audit whether requests that change something are noted in the log
+ */
+public record GuardSettings(boolean audit, Limits http, Limits grpc) {
+    static final GuardSettings STANDARD =
+            new GuardSettings(true, new Limits(true, Map.of()), new Limits(true, Map.of()));
+
+    private static final String AUDIT = "audit";
+    private static final String ENABLE_AUDIT = "enable-audit";
+
+    /** The limits of one protocol, by the names of requests. */
+    public record Limits(boolean on, Map<String, Limit> byName) {
+        public Limits {
+            byName = Map.copyOf(byName);
+        }
+
+        public Limit of(String name) {
+            return byName.getOrDefault(name, Limit.NONE);
+        }
+
+        /** With another limit; one that limits nothing is taken away. */
+        public Limits with(String name, Limit limit) {
+            Map<String, Limit> changed = new TreeMap<>(byName);
+            if (limit.none()) {
+                changed.remove(name);
+            } else {
+                changed.put(name, limit);
+            }
+            return new Limits(on, changed);
+        }
+    }
+
+    /** The sections of limits, with the names of their settings. */
+    public enum Section {
+        HTTP("rate-limit", "enable-rate-limit", "limiter-config"),
+        GRPC("grpc-rate-limit", "enable-grpc-rate-limit", "grpc-limiter-config");
+
+        private final String text;
+        private final String switchName;
+        private final String limits;
+
+        Section(String text, String switchName, String limits) {
+            this.text = text;
+            this.switchName = switchName;
+            this.limits = limits;
+        }
+    }
+
+    public Limits limits(Section section) {
+        return section == Section.HTTP ? http : grpc;
+    }
+
+    public GuardSettings with(Section section, Limits limits) {
+        return section == Section.HTTP
+                ? new GuardSettings(audit, limits, grpc)
+                : new GuardSettings(audit, http, limits);
+    }
+
+    /** The section that has a switch of that name; null when none has. */
+    public static String sectionOf(String switchName) {
+        if (switchName.equals(ENABLE_AUDIT)) {
+            return AUDIT;
+        }
+        for (Section section : Section.values()) {
+            if (section.switchName.equals(switchName)) {
+                return section.text;
+            }
+        }
+        return null;
+    }
+
+    public static boolean hasSection(String name) {
+        return name.equals(AUDIT)
+                || name.equals(Section.HTTP.text)
+                || name.equals(Section.GRPC.text);
+    }
+
+    /** With a switch set that {@link #sectionOf} knows. */
+    public GuardSettings withSwitch(String name, boolean on) {
+        if (name.equals(ENABLE_AUDIT)) {
+            return new GuardSettings(on, http, grpc);
+        }
+        Section section = name.equals(Section.HTTP.switchName) ? Section.HTTP : Section.GRPC;
+        return with(section, new Limits(on, limits(section).byName()));
+    }
+
+    /** As PD shows and stores them. */
+    public Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put(AUDIT, Map.of(ENABLE_AUDIT, String.valueOf(audit)));
+        for (Section section : Section.values()) {
+            Map<String, Object> shown = new LinkedHashMap<>();
+            shown.put(section.switchName, String.valueOf(limits(section).on()));
+            Map<String, Object> byName = new TreeMap<>();
+            limits(section).byName().forEach((name, limit) -> byName.put(name, json(limit)));
+            shown.put(section.limits, byName);
+            json.put(section.text, shown);
+        }
+        return json;
+    }
+
+    private static Map<String, Object> json(Limit limit) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("QPS", limit.rate());
+        json.put("QPSBurst", limit.burst());
+        json.put("ConcurrencyLimit", limit.atOnce());
+        return json;
+    }
+
+    /** Loads the record; a part that is unreadable has its default, so that it can be set again. */
+    static GuardSettings decoded(Bytes stored) {
+        Map<?, ?> json;
+        try {
+            json = object(JsonTree.parse(stored));
+        } catch (IllegalArgumentException e) {
+            return STANDARD;
+        }
+        GuardSettings settings =
+                new GuardSettings(
+                        on(object(json.get(AUDIT)), ENABLE_AUDIT), STANDARD.http, STANDARD.grpc);
+        for (Section section : Section.values()) {
+            Map<?, ?> shown = object(json.get(section.text));
+            Map<String, Limit> byName = new TreeMap<>();
+            object(shown.get(section.limits))
+                    .forEach((name, limit) -> byName.put((String) name, limit(object(limit))));
+            settings = settings.with(section, new Limits(on(shown, section.switchName), byName));
+        }
+        return settings;
+    }
+
+    private static Map<?, ?> object(Object json) {
+        return json instanceof Map<?, ?> fields ? fields : Map.of();
+    }
+
+    private static boolean on(Map<?, ?> section, String name) {
+        return !"false".equals(section.get(name));
+    }
+
+    private static Limit limit(Map<?, ?> json) {
+        return Limit.NONE
+                .withRate(nonNegative(json.get("QPS")))
+                .withAtOnce((long) nonNegative(json.get("ConcurrencyLimit")));
+    }
+
+    private static double nonNegative(Object json) {
+        return json instanceof Number number
+                ? Math.max(0, Math.min(Long.MAX_VALUE, number.doubleValue()))
+                : 0;
+    }
+}

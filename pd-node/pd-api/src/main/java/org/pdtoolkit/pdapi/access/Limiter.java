@@ -1,0 +1,43 @@
+package org.pdtoolkit.pdapi.access;
+
+/** Counts the requests of one kind against their limit. Thread: safe. */
+final class Limiter {
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final Limit limit;
+    private double tokens;
+    private long filledNanos;
+    private long inside;
+
+    Limiter(Limit limit, long nowNanos) {
+        this.limit = limit;
+        this.tokens = limit.burst();
+        this.filledNanos = nowNanos;
+    }
+
+    Limit limit() {
+        return limit;
+    }
+
+    /** Whether one more is let in; who is has to {@link #leave}. */
+    synchronized boolean enter(long nowNanos) {
+        if (limit.atOnce() > 0 && inside >= limit.atOnce()) {
+            return false;
+        }
+        if (limit.rate() > 0) {
+            double gained = (nowNanos - filledNanos) / NANOS_PER_SECOND * limit.rate();
+            tokens = Math.min(limit.burst(), tokens + gained);
+            filledNanos = nowNanos;
+            if (tokens < 1) {
+                return false;
+            }
+            tokens--;
+        }
+        inside++;
+        return true;
+    }
+
+    synchronized void leave() {
+        inside--;
+    }
+}

@@ -1,0 +1,96 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.wire.Version;
+
+/** The route table as an OpenAPI 3.1 document. */
+public final class OpenApi {
+    private static final String ABOUT =
+            "The HTTP API of PD as pd-node serves it. Any member may be asked: a follower passes"
+                    + " requests on to the leader. Integers have 64 bits and ids no sign. etcd's"
+                    + " JSON gateway, below /v3/, is described in pd-etcd(7).";
+
+    private OpenApi() {}
+
+    /** In the form of {@link JsonTree}, the same on every member. */
+    public static Object document() {
+        Map<String, Map<String, Object>> paths = new HashMap<>();
+        for (ApiRoute route : ApiRoute.all()) {
+            String method = route.method().replace(Router.ANY, "GET").toLowerCase(Locale.ROOT);
+            paths.computeIfAbsent(route.path(), path -> new HashMap<>())
+                    .put(method, operation(route));
+        }
+        Map<String, Object> schemas = new HashMap<>();
+        for (String line : ApiRoute.lines("shapes.txt")) {
+            String[] words = line.split(" ", 2);
+            schemas.put(words[0], Shape.schema(words[1]));
+        }
+        Object info = Map.of("title", "pd-node", "version", Version.SERVER, "description", ABOUT);
+        return sorted(
+                Map.of(
+                        "openapi",
+                        "3.1.0",
+                        "info",
+                        info,
+                        "paths",
+                        paths,
+                        "components",
+                        Map.of("schemas", schemas)));
+    }
+
+    private static Object operation(ApiRoute route) {
+        Map<String, Object> operation = new HashMap<>();
+        operation.put("tags", List.of(route.group()));
+        operation.put("summary", route.summary());
+        operation.put("parameters", parameters(route));
+        route.name().ifPresent(name -> operation.put("x-rate-limit-label", name));
+        String body = route.details().get("body");
+        if (body != null) {
+            operation.put("requestBody", Map.of("content", content(body)));
+        }
+        Map<String, Object> responses = new HashMap<>();
+        responses.put("default", Map.of("description", "A refusal; the body says why."));
+        if (route.built()) {
+            Object answer = content(route.details().getOrDefault("answer", "string"));
+            responses.put("200", Map.of("description", "Success.", "content", answer));
+        }
+        operation.put("responses", responses);
+        return operation;
+    }
+
+    private static List<Object> parameters(ApiRoute route) {
+        List<Object> all = new ArrayList<>();
+        Object text = Shape.schema("string");
+        for (String name : route.placeholders()) {
+            all.add(Map.of("name", name, "in", "path", "required", true, "schema", text));
+        }
+        String query = "{" + route.details().getOrDefault("query", "") + "}";
+        Map<?, ?> fields = (Map<?, ?>) Shape.schema(query).get("properties");
+        fields.forEach(
+                (name, schema) -> all.add(Map.of("name", name, "in", "query", "schema", schema)));
+        return all;
+    }
+
+    private static Object content(String shape) {
+        return switch (shape) {
+            case "none" -> Map.of();
+            case "text" -> Map.of("text/plain", Map.of("schema", Shape.schema("string")));
+            default -> Map.of("application/json", Map.of("schema", Shape.schema(shape)));
+        };
+    }
+
+    private static Object sorted(Object tree) {
+        if (tree instanceof Map<?, ?> fields) {
+            Map<Object, Object> all = new TreeMap<>();
+            fields.forEach((name, value) -> all.put(name, sorted(value)));
+            return all;
+        }
+        return tree instanceof List<?> items ? items.stream().map(OpenApi::sorted).toList() : tree;
+    }
+}

@@ -1,0 +1,90 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Turns the short notation of the route table into JSON Schema.
+ *
+ * <pre>
+ * string int number bool any    plain values
+ * Region                        a shape with a name
+ * [int]                         an array
+ * {id:int,name}                 an object; a field without a shape is a string
+ * {*:int}                       an object with any names
+ * </pre>
+ *
+ * Arrays and objects may be null, which is how Go writes many empty ones.
+ */
+final class Shape {
+    private final String text;
+    private int at;
+
+    private Shape(String text) {
+        this.text = text;
+    }
+
+    static Map<String, Object> schema(String text) {
+        Shape shape = new Shape(text);
+        Map<String, Object> schema = shape.value();
+        shape.require(shape.at == text.length());
+        return schema;
+    }
+
+    private Map<String, Object> value() {
+        if (take('[')) {
+            Map<String, Object> items = value();
+            require(take(']'));
+            return Map.of("type", List.of("array", "null"), "items", items);
+        }
+        if (take('{')) {
+            return object();
+        }
+        String name = word();
+        return switch (name) {
+            case "any" -> Map.of();
+            case "int" -> Map.of("type", "integer");
+            case "bool" -> Map.of("type", "boolean");
+            case "string", "number" -> Map.of("type", name);
+            default -> Map.of("$ref", "#/components/schemas/" + name);
+        };
+    }
+
+    private Map<String, Object> object() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        while (!take('}')) {
+            fields.put(word(), take(':') ? value() : schema("string"));
+            take(',');
+        }
+        Object others = fields.remove("*");
+        return Map.of(
+                "type",
+                List.of("object", "null"),
+                "properties",
+                fields,
+                "additionalProperties",
+                others == null ? true : others);
+    }
+
+    private String word() {
+        int from = at;
+        while (at < text.length() && "[]{}:,".indexOf(text.charAt(at)) < 0) {
+            at++;
+        }
+        require(at > from);
+        return text.substring(from, at);
+    }
+
+    private boolean take(char wanted) {
+        boolean there = at < text.length() && text.charAt(at) == wanted;
+        at += there ? 1 : 0;
+        return there;
+    }
+
+    private void require(boolean holds) {
+        if (!holds) {
+            throw new IllegalArgumentException("bad shape at " + at + ": " + text);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package org.pdtoolkit.pdapi.errors;
+
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.Refusal;
+
+/** Converts failures into HTTP responses. */
+public final class FailureReplies {
+    private FailureReplies() {}
+
+    /** Returns the status of a {@link Refusal}, or else 500 with the message, as PD does. */
+    public static HttpReply failed(Throwable failure) {
+        Throwable cause = KvException.unwrapped(failure);
+        if (cause instanceof Refusal refused) {
+            return Replies.message(refused.row().httpStatus(), refused.getMessage());
+        }
+        return Replies.message(500, failureText(cause));
+    }
+
+    /** Returns the message of a failure. An exception that only a bug throws is also recorded. */
+    public static String failureText(Throwable cause) {
+        if (cause instanceof PlacementException refused) {
+            return PlacementErrorRows.text(refused);
+        }
+        boolean fromJdk = cause.getClass().getName().startsWith("java.");
+        // Some handlers wrap a refusal in order to respond with 500, as PD does.
+        boolean deliberate = cause.getCause() instanceof Refusal;
+        if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
+            FailureLog.record("http", cause);
+        }
+        return String.valueOf(cause.getMessage());
+    }
+}

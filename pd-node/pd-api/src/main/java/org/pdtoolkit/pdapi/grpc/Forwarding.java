@@ -1,0 +1,116 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.Optional;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.port.ForwardedCall;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+
+/**
+ * Passes calls on to the leader that the client names in {@code pd-forwarded-host}.
+ *
+ * <p>Clients that cannot reach the leader ask a follower so. The value has to be one of the client
+ * URLs of the leader as this node knows it, whatever the scheme; naming the leader to the leader
+ * itself is common and means nothing. The key is blanked on the way, so that a call travels once.
+ * Which calls look at it says {@link PdCallTable}.
+ *
+ * <p>Thread: network loops; never blocks.
+ */
+final class Forwarding implements ServerInterceptor {
+    static final Metadata.Key<String> HOST =
+            Metadata.Key.of("pd-forwarded-host", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final PdLeadership leadership;
+    private final long memberId;
+    private final MemberChannels channels;
+
+    Forwarding(PdLeadership leadership, long memberId, MemberChannels channels) {
+        this.leadership = leadership;
+        this.memberId = memberId;
+        this.channels = channels;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String host = headers.get(HOST);
+        if (host == null || host.isEmpty()) {
+            return next.startCall(call, headers);
+        }
+        Optional<Member> leader =
+                leadership.leader().filter(member -> !member.clientUrls().isEmpty());
+        if (leader.isEmpty()) {
+            return refuse(call, ErrorCatalogue.NOT_LEADER.status());
+        }
+        Optional<String> url =
+                leader.get().clientUrls().stream()
+                        .filter(candidate -> withoutScheme(candidate).equals(withoutScheme(host)))
+                        .filter(candidate -> hasScheme(candidate) && hasScheme(host))
+                        .findFirst();
+        if (url.isEmpty()) {
+            Status refusal = ErrorCatalogue.FORWARD_HOST_NOT_LEADER.status(quoted(host));
+            return refuse(call, timestamps(call) ? wrapped(refusal) : refusal);
+        }
+        if (leader.get().id() == memberId) {
+            return next.startCall(call, headers);
+        }
+        return forward(call, url.get());
+    }
+
+    private <Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> call, String url) {
+        CallOptions options = CallOptions.DEFAULT;
+        Deadline deadline = Context.current().getDeadline();
+        if (deadline != null) {
+            options = options.withDeadline(deadline);
+        }
+        ClientCall<Q, A> onward;
+        try {
+            onward = channels.to(url).newCall(call.getMethodDescriptor(), options);
+        } catch (IllegalArgumentException unusable) {
+            return refuse(call, ErrorCatalogue.NOT_LEADER.status());
+        }
+        Metadata metadata = new Metadata();
+        metadata.put(HOST, "");
+        return ForwardedCall.start(call, onward, metadata);
+    }
+
+    private static boolean timestamps(ServerCall<?, ?> call) {
+        return call.getMethodDescriptor()
+                .getFullMethodName()
+                .equals(PDGrpc.getTsoMethod().getFullMethodName());
+    }
+
+    /** PD answers requests for timestamps through one layer more, which quotes the status. */
+    private static Status wrapped(Status refusal) {
+        return refusal.withDescription(
+                "rpc error: code = InvalidArgument desc = " + refusal.getDescription());
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status status) {
+        call.close(status, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private static boolean hasScheme(String url) {
+        return url.startsWith("http://") || url.startsWith("https://");
+    }
+
+    private static String withoutScheme(String url) {
+        return hasScheme(url) ? url.substring(url.indexOf("://") + "://".length()) : url;
+    }
+
+    private static String quoted(String value) {
+        return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}

@@ -1,0 +1,174 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.util.Optional;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.schedule.cluster.PeerIds;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+
+/**
+ * The checks that calls of PD have in common. {@link PdCallTable} makes them for unary calls;
+ * streams make them for each message, where PD does.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class PdChecks {
+    /** Whether it is there counts, whatever its value. */
+    static final Metadata.Key<String> ALLOW_FOLLOWER =
+            Metadata.Key.of("pd-allow-follower-handle", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Context.Key<Boolean> FOLLOWER_ALLOWED =
+            Context.keyWithDefault("follower allowed", false);
+
+    private final PdLeadership leadership;
+    private final PdCluster cluster;
+    private final Headers headers = new Headers();
+
+    public PdChecks(PdLeadership leadership, PdCluster cluster) {
+        this.leadership = leadership;
+        this.cluster = cluster;
+    }
+
+    /** Whether this node answers as PD leader right now. */
+    public boolean serving() {
+        return leadership.serving();
+    }
+
+    public long clusterId() {
+        return cluster.clusterId();
+    }
+
+    public PeerIds idPool() {
+        return cluster.idPool();
+    }
+
+    public boolean bootstrapped() {
+        return cluster.bootstrapped();
+    }
+
+    /** Header of an answer that succeeds. */
+    public ResponseHeader header() {
+        return headers.success(cluster.clusterId());
+    }
+
+    /** Why a message for the leader cannot be served here, if so. */
+    public Optional<Status> refusal(RequestHeader request) {
+        return refusal(leadership.serving(), request.getClusterId());
+    }
+
+    /**
+     * The same for a report with that cluster id, which also counts while a fence of the leader is
+     * closed for a moment.
+     */
+    public Optional<Status> reportRefusal(long requestedCluster) {
+        return refusal(leadership.promoted(), requestedCluster);
+    }
+
+    /** Whether this member has lost the leadership, and knows of no other that has it. */
+    public boolean leaderless() {
+        return !leadership.promoted() && leadership.leader().isEmpty();
+    }
+
+    private Optional<Status> refusal(boolean leads, long requestedCluster) {
+        if (cluster.clusterId() == 0) {
+            return Optional.of(ErrorCatalogue.SERVER_NOT_STARTED.status());
+        }
+        if (!leads) {
+            return Optional.of(ErrorCatalogue.NOT_LEADER.status());
+        }
+        return clusterIdRefusal(cluster.clusterId(), requestedCluster);
+    }
+
+    /** Why a message cannot be served here although any member may answer it, if so. */
+    public Optional<Status> clusterRefusal(RequestHeader request) {
+        return cluster.clusterId() == 0
+                ? Optional.of(ErrorCatalogue.SERVER_NOT_STARTED.status())
+                : clusterIdRefusal(cluster.clusterId(), request.getClusterId());
+    }
+
+    public static Optional<Status> clusterIdRefusal(long own, long requested) {
+        if (own == requested) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ErrorCatalogue.CLUSTER_ID_MISMATCH.status(
+                        Long.toUnsignedString(own), Long.toUnsignedString(requested)));
+    }
+
+    /**
+     * Makes the checks of a unary call.
+     *
+     * @throws io.grpc.StatusRuntimeException this node does not serve the caller
+     * @throws HeaderError the cluster is not ready for the call
+     */
+    void check(Access access, RequestHeader request) {
+        switch (access) {
+            case ANY_MEMBER -> {
+                if (cluster.clusterId() == 0) {
+                    throw HeaderError.of(ErrorCatalogue.CLUSTER_ID_NOT_READY);
+                }
+            }
+            case LEADER -> requireLeader(request);
+            case BOOTSTRAPPED -> {
+                requireLeader(request);
+                requireBootstrapped();
+            }
+            case BOOTSTRAPPED_FIRST -> {
+                requireBootstrapped();
+                requireLeader(request);
+            }
+            case BOOTSTRAPPED_OR_FOLLOWER -> {
+                if (leadership.serving()) {
+                    requireLeader(request);
+                    requireBootstrapped();
+                } else {
+                    requireFollowerAllowed(request);
+                }
+            }
+        }
+    }
+
+    private void requireLeader(RequestHeader request) {
+        raise(refusal(request));
+    }
+
+    private void requireBootstrapped() {
+        if (!cluster.bootstrapped()) {
+            throw HeaderError.of(ErrorCatalogue.NOT_BOOTSTRAPPED);
+        }
+    }
+
+    private void requireFollowerAllowed(RequestHeader request) {
+        if (cluster.clusterId() == 0) {
+            throw ErrorCatalogue.SERVER_NOT_STARTED.status().asRuntimeException();
+        }
+        if (!FOLLOWER_ALLOWED.get()) {
+            throw ErrorCatalogue.FOLLOWER_READ_NOT_ASKED.status().asRuntimeException();
+        }
+        raise(clusterIdRefusal(cluster.clusterId(), request.getClusterId()));
+    }
+
+    private static void raise(Optional<Status> refusal) {
+        if (refusal.isPresent()) {
+            throw refusal.get().asRuntimeException();
+        }
+    }
+
+    /** Remembers for {@link #check} whether the client allows a follower to answer. */
+    static <Q, A> ServerCallHandler<Q, A> notingFollowerAllowed(ServerCallHandler<Q, A> next) {
+        return (call, metadata) ->
+                Contexts.interceptCall(
+                        Context.current()
+                                .withValue(FOLLOWER_ALLOWED, metadata.containsKey(ALLOW_FOLLOWER)),
+                        call,
+                        metadata,
+                        next);
+    }
+}

@@ -1,0 +1,135 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+
+/**
+ * A unary call: the common checks before it, and the one way in which calls end. The answer gets
+ * the header of success, unless it has one; a {@link HeaderError} becomes an answer with nothing
+ * but a header; a status stays one.
+ *
+ * <p>Messages are of many types that have the field {@code header} in common, hence its
+ * descriptors.
+ *
+ * <p>Thread: network loops; the answer leaves from whichever thread completes it.
+ */
+public final class UnaryCall<Q extends Message, A extends Message>
+        implements ServerCalls.UnaryMethod<Q, A> {
+
+    private static final String HEADER = "header";
+
+    private final PdChecks checks;
+    private final Access access;
+    private final Function<Q, ? extends CompletionStage<A>> handler;
+    private final FieldDescriptor requestHeader;
+    private final FieldDescriptor responseHeader;
+    private final A empty;
+
+    UnaryCall(
+            PdChecks checks,
+            MethodDescriptor<Q, A> method,
+            Access access,
+            Function<Q, ? extends CompletionStage<A>> handler) {
+        this.checks = checks;
+        this.access = access;
+        this.handler = handler;
+        this.empty = prototype(method.getResponseMarshaller());
+        this.responseHeader = empty.getDescriptorForType().findFieldByName(HEADER);
+        this.requestHeader =
+                prototype(method.getRequestMarshaller())
+                        .getDescriptorForType()
+                        .findFieldByName(HEADER);
+    }
+
+    private static <T> T prototype(MethodDescriptor.Marshaller<T> marshaller) {
+        return ((MethodDescriptor.PrototypeMarshaller<T>) marshaller).getMessagePrototype();
+    }
+
+    @Override
+    public void invoke(Q request, StreamObserver<A> client) {
+        UnaryEnd.send(
+                client,
+                () -> {
+                    checks.check(access, header(request));
+                    return handler.apply(request).thenApply(this::withHeader);
+                },
+                failure -> fail(client, failure));
+    }
+
+    /** What {@link Access#ANY_MEMBER} does not look at may be missing or of another type. */
+    private RequestHeader header(Q request) {
+        return requestHeader != null
+                        && request.getField(requestHeader) instanceof RequestHeader present
+                ? present
+                : RequestHeader.getDefaultInstance();
+    }
+
+    private A withHeader(A response) {
+        return responseHeader == null || response.hasField(responseHeader)
+                ? response
+                : with(response, checks.header());
+    }
+
+    @SuppressWarnings("unchecked")
+    private A with(A response, ResponseHeader header) {
+        return (A) response.toBuilder().setField(responseHeader, header).build();
+    }
+
+    private void fail(StreamObserver<A> client, Throwable failure) {
+        if (failure instanceof HeaderError refused && responseHeader != null) {
+            UnaryEnd.reply(client, with(empty, refused.header(checks.clusterId())));
+        } else if (failure instanceof StatusRuntimeException refused) {
+            client.onError(refused);
+        } else if (failure instanceof Refusal refused) {
+            fail(client, translated(refused));
+        } else if (failure instanceof PlacementException refused) {
+            fail(client, translated(refused));
+        } else {
+            client.onError(internal(failure).asRuntimeException());
+        }
+    }
+
+    private static RuntimeException translated(Refusal refused) {
+        ErrorRow row = refused.row();
+        return row.header() == ErrorType.OK
+                ? row.grpcCode()
+                        .toStatus()
+                        .withDescription(refused.getMessage())
+                        .asRuntimeException()
+                : new HeaderError(row.header(), refused.getMessage());
+    }
+
+    /** Leadership lost is a status, everything else stands in the header. */
+    private static RuntimeException translated(PlacementException refused) {
+        if (refused.error() == PlacementError.NOT_LEADER
+                || refused.error() == PlacementError.NOT_LEADER_ANYMORE) {
+            return PlacementErrorRows.of(refused.error()).status().asRuntimeException();
+        }
+        ErrorType type = PlacementErrorRows.of(refused.error()).header();
+        return new HeaderError(
+                type == ErrorType.OK ? ErrorType.UNKNOWN : type, PlacementErrorRows.text(refused));
+    }
+
+    /** An unexpected failure, in the form in which PD lets them through. */
+    public static Status internal(Throwable cause) {
+        FailureLog.record("grpc", cause);
+        return Status.UNKNOWN.withDescription(String.valueOf(cause.getMessage()));
+    }
+}

@@ -1,0 +1,256 @@
+package org.pdtoolkit.pdapi.grpc.gc;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.Barrier;
+import org.pdtoolkit.cluster.gc.BarrierIds;
+import org.pdtoolkit.cluster.gc.BlockerText;
+import org.pdtoolkit.cluster.gc.GcRules;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.gc.GcState;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.RefusalForm;
+import org.pdtoolkit.wire.pdpb.AdvanceGCSafePointRequest;
+import org.pdtoolkit.wire.pdpb.AdvanceGCSafePointResponse;
+import org.pdtoolkit.wire.pdpb.AdvanceTxnSafePointRequest;
+import org.pdtoolkit.wire.pdpb.AdvanceTxnSafePointResponse;
+import org.pdtoolkit.wire.pdpb.DeleteGCBarrierRequest;
+import org.pdtoolkit.wire.pdpb.DeleteGCBarrierResponse;
+import org.pdtoolkit.wire.pdpb.DeleteGlobalGCBarrierRequest;
+import org.pdtoolkit.wire.pdpb.DeleteGlobalGCBarrierResponse;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.GCBarrierInfo;
+import org.pdtoolkit.wire.pdpb.GCState;
+import org.pdtoolkit.wire.pdpb.GetAllKeyspacesGCStatesRequest;
+import org.pdtoolkit.wire.pdpb.GetAllKeyspacesGCStatesResponse;
+import org.pdtoolkit.wire.pdpb.GetGCStateRequest;
+import org.pdtoolkit.wire.pdpb.GetGCStateResponse;
+import org.pdtoolkit.wire.pdpb.GlobalGCBarrierInfo;
+import org.pdtoolkit.wire.pdpb.GlobalGCBarriersInfo;
+import org.pdtoolkit.wire.pdpb.KeyspaceScope;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.SetGCBarrierRequest;
+import org.pdtoolkit.wire.pdpb.SetGCBarrierResponse;
+import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierRequest;
+import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierResponse;
+
+/**
+ * Safe points and barriers of garbage collection. Refusals stand in the header, of one type.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class GcCalls implements PdCalls {
+    private final SafePoints safePoints;
+
+    public GcCalls(SafePoints safePoints) {
+        this.safePoints = safePoints;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        RefusalForm form = RefusalForm.header(ErrorType.UNKNOWN);
+        Access access = Access.BOOTSTRAPPED;
+        table.unaryLater(PDGrpc.getGetGCStateMethod(), access, form.of(this::state))
+                .unaryLater(
+                        PDGrpc.getGetAllKeyspacesGCStatesMethod(), access, form.of(this::states))
+                .unaryLater(
+                        PDGrpc.getAdvanceTxnSafePointMethod(), access, form.of(this::advanceTxn))
+                .unaryLater(PDGrpc.getAdvanceGCSafePointMethod(), access, form.of(this::advanceGc))
+                .unaryLater(PDGrpc.getSetGCBarrierMethod(), access, form.of(this::setBarrier))
+                .unaryLater(PDGrpc.getDeleteGCBarrierMethod(), access, form.of(this::deleteBarrier))
+                .unaryLater(
+                        PDGrpc.getSetGlobalGCBarrierMethod(),
+                        access,
+                        form.of(this::setGlobalBarrier))
+                .unaryLater(
+                        PDGrpc.getDeleteGlobalGCBarrierMethod(),
+                        access,
+                        form.of(this::deleteGlobalBarrier));
+    }
+
+    /** A request without a scope means what all keyspaces share. */
+    private static long keyspace(boolean given, KeyspaceScope scope) {
+        return given ? Integer.toUnsignedLong(scope.getKeyspaceId()) : GcScope.NO_KEYSPACE;
+    }
+
+    private CompletionStage<GetGCStateResponse> state(GetGCStateRequest request) {
+        boolean barriers = !request.getExcludeGcBarriers();
+        boolean global = request.getIncludeGlobalGcBarriers();
+        return safePoints
+                .state(
+                        keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
+                        barriers || global)
+                .thenApply(
+                        scoped -> {
+                            GetGCStateResponse.Builder response =
+                                    GetGCStateResponse.newBuilder()
+                                            .setGcState(message(scoped, barriers));
+                            if (global) {
+                                response.setGlobalGcBarriers(
+                                        GlobalGCBarriersInfo.newBuilder()
+                                                .addAllBarriers(globalBarriers(scoped.state())));
+                            }
+                            return response.build();
+                        });
+    }
+
+    private CompletionStage<GetAllKeyspacesGCStatesResponse> states(
+            GetAllKeyspacesGCStatesRequest request) {
+        boolean barriers = !request.getExcludeGcBarriers();
+        boolean global = !request.getExcludeGlobalGcBarriers();
+        return safePoints
+                .states(barriers || global)
+                .thenApply(
+                        all -> {
+                            GetAllKeyspacesGCStatesResponse.Builder response =
+                                    GetAllKeyspacesGCStatesResponse.newBuilder();
+                            all.forEach(scoped -> response.addGcStates(message(scoped, barriers)));
+                            if (global) {
+                                response.addAllGlobalGcBarriers(globalBarriers(all.get(0).state()));
+                            }
+                            return response.build();
+                        });
+    }
+
+    private GCState message(SafePoints.Scoped scoped, boolean barriers) {
+        GCState.Builder message =
+                GCState.newBuilder()
+                        .setKeyspaceScope(
+                                KeyspaceScope.newBuilder().setKeyspaceId((int) scoped.keyspaceId()))
+                        .setIsKeyspaceLevelGc(scoped.ownGc())
+                        .setTxnSafePoint(scoped.state().txnSafePoint())
+                        .setGcSafePoint(scoped.state().gcSafePoint());
+        if (barriers) {
+            for (Barrier barrier : scoped.state().barriers().values()) {
+                if (!barrier.id().equals(GcRules.COLLECTOR)) {
+                    message.addGcBarriers(message(barrier));
+                }
+            }
+        }
+        return message.build();
+    }
+
+    private GCBarrierInfo message(Barrier barrier) {
+        return GCBarrierInfo.newBuilder()
+                .setBarrierId(BarrierIds.display(barrier.id()))
+                .setBarrierTs(barrier.ts())
+                .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
+                .build();
+    }
+
+    private List<GlobalGCBarrierInfo> globalBarriers(GcState state) {
+        return state.globalBarriers().values().stream().map(this::globalMessage).toList();
+    }
+
+    private GlobalGCBarrierInfo globalMessage(Barrier barrier) {
+        return GlobalGCBarrierInfo.newBuilder()
+                .setBarrierId(BarrierIds.display(barrier.id()))
+                .setBarrierTs(barrier.ts())
+                .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
+                .build();
+    }
+
+    private CompletionStage<AdvanceTxnSafePointResponse> advanceTxn(
+            AdvanceTxnSafePointRequest request) {
+        return safePoints
+                .advanceTxnSafePoint(
+                        keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
+                        request.getTarget())
+                .thenApply(
+                        advance ->
+                                AdvanceTxnSafePointResponse.newBuilder()
+                                        .setOldTxnSafePoint(advance.before())
+                                        .setNewTxnSafePoint(advance.reached())
+                                        .setBlockerDescription(BlockerText.of(advance))
+                                        .build());
+    }
+
+    private CompletionStage<AdvanceGCSafePointResponse> advanceGc(
+            AdvanceGCSafePointRequest request) {
+        return safePoints
+                .advanceGcSafePoint(
+                        keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
+                        request.getTarget())
+                .thenApply(
+                        advance ->
+                                AdvanceGCSafePointResponse.newBuilder()
+                                        .setOldGcSafePoint(advance.before())
+                                        .setNewGcSafePoint(advance.reached())
+                                        .build());
+    }
+
+    /** A new barrier has all of its time left, however long storing it took. */
+    private static long whole(Barrier barrier, long asked) {
+        return barrier.expirySeconds() == Barrier.NEVER ? Barrier.NEVER : asked;
+    }
+
+    private CompletionStage<SetGCBarrierResponse> setBarrier(SetGCBarrierRequest request) {
+        return safePoints
+                .setBarrier(
+                        keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
+                        Bytes.utf8(request.getBarrierId()),
+                        request.getBarrierTs(),
+                        request.getTtlSeconds())
+                .thenApply(
+                        set ->
+                                SetGCBarrierResponse.newBuilder()
+                                        .setNewBarrierInfo(
+                                                message(set).toBuilder()
+                                                        .setTtlSeconds(
+                                                                whole(
+                                                                        set,
+                                                                        request.getTtlSeconds())))
+                                        .build());
+    }
+
+    private CompletionStage<DeleteGCBarrierResponse> deleteBarrier(DeleteGCBarrierRequest request) {
+        return safePoints
+                .deleteBarrier(
+                        keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
+                        Bytes.utf8(request.getBarrierId()))
+                .thenApply(
+                        deleted -> {
+                            DeleteGCBarrierResponse.Builder response =
+                                    DeleteGCBarrierResponse.newBuilder();
+                            deleted.map(this::message).ifPresent(response::setDeletedBarrierInfo);
+                            return response.build();
+                        });
+    }
+
+    private CompletionStage<SetGlobalGCBarrierResponse> setGlobalBarrier(
+            SetGlobalGCBarrierRequest request) {
+        return safePoints
+                .setGlobalBarrier(
+                        Bytes.utf8(request.getBarrierId()),
+                        request.getBarrierTs(),
+                        request.getTtlSeconds())
+                .thenApply(
+                        set ->
+                                SetGlobalGCBarrierResponse.newBuilder()
+                                        .setNewBarrierInfo(
+                                                globalMessage(set).toBuilder()
+                                                        .setTtlSeconds(
+                                                                whole(
+                                                                        set,
+                                                                        request.getTtlSeconds())))
+                                        .build());
+    }
+
+    private CompletionStage<DeleteGlobalGCBarrierResponse> deleteGlobalBarrier(
+            DeleteGlobalGCBarrierRequest request) {
+        return safePoints
+                .deleteGlobalBarrier(Bytes.utf8(request.getBarrierId()))
+                .thenApply(
+                        deleted -> {
+                            DeleteGlobalGCBarrierResponse.Builder response =
+                                    DeleteGlobalGCBarrierResponse.newBuilder();
+                            deleted.map(this::globalMessage)
+                                    .ifPresent(response::setDeletedBarrierInfo);
+                            return response.build();
+                        });
+    }
+}

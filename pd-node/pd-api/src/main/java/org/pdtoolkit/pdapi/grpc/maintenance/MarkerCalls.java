@@ -1,0 +1,35 @@
+package org.pdtoolkit.pdapi.grpc.maintenance;
+
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.wire.pdpb.IsSnapshotRecoveringRequest;
+import org.pdtoolkit.wire.pdpb.IsSnapshotRecoveringResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+
+/** What a store asks before it starts. Thread: any; never blocks. */
+public final class MarkerCalls implements PdCalls {
+    private final Markers markers;
+
+    public MarkerCalls(Markers markers) {
+        this.markers = markers;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.unaryLater(
+                PDGrpc.getIsSnapshotRecoveringMethod(), Access.ANY_MEMBER, this::recovering);
+    }
+
+    private CompletionStage<IsSnapshotRecoveringResponse> recovering(
+            IsSnapshotRecoveringRequest request) {
+        return markers.marked(Markers.SNAPSHOT_RECOVERING)
+                .thenApply(
+                        marked ->
+                                IsSnapshotRecoveringResponse.newBuilder()
+                                        .setMarked(marked)
+                                        .build());
+    }
+}

@@ -1,0 +1,86 @@
+package org.pdtoolkit.pdapi.grpc.member;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.LeaderChange;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.wire.pdpb.GetClusterInfoRequest;
+import org.pdtoolkit.wire.pdpb.GetClusterInfoResponse;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.ServiceMode;
+
+/** By which clients find the members and the leader. Thread: any; never blocks. */
+public final class MemberCalls implements PdCalls {
+    private static final org.pdtoolkit.wire.pdpb.Member NOBODY =
+            org.pdtoolkit.wire.pdpb.Member.getDefaultInstance();
+
+    private final PdLeadership leadership;
+    private final PdDatacentres datacentres;
+    private final LeaderChange change;
+
+    /** Who was seen to serve each datacentre last. */
+    private final Map<String, Member> servedBy = new ConcurrentHashMap<>();
+
+    public MemberCalls(PdLeadership leadership, PdDatacentres datacentres, LeaderChange change) {
+        this.leadership = leadership;
+        this.datacentres = datacentres;
+        this.change = change;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.unaryLater(
+                        PDGrpc.getGetMembersMethod(),
+                        Access.ANY_MEMBER,
+                        request -> change.over().thenApply(over -> members()))
+                .unary(PDGrpc.getGetClusterInfoMethod(), Access.ANY_MEMBER, MemberCalls::modes);
+    }
+
+    private GetMembersResponse members() {
+        GetMembersResponse.Builder response = GetMembersResponse.newBuilder();
+        leadership.members().forEach(member -> response.addMembers(message(member)));
+        // In its first moments a leader has not told its client URLs: clients would give up on it.
+        leadership
+                .leader()
+                .filter(leader -> !leader.clientUrls().isEmpty())
+                .ifPresent(leader -> response.setLeader(message(leader)));
+        leadership.raftLeader().ifPresent(leader -> response.setEtcdLeader(message(leader)));
+        datacentres
+                .allocators()
+                .forEach(
+                        (name, leader) ->
+                                response.putTsoAllocatorLeaders(name, allocator(name, leader)));
+        return response.build();
+    }
+
+    /**
+     * While an allocator moves, clients are told who had it: that one refuses, and they ask again.
+     * PD's Go client ends its whole process when a datacentre that it uses has no member (client-go
+     * 2.0.7).
+     */
+    private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {
+        now.ifPresent(leader -> servedBy.put(datacentre, leader));
+        Member leader = servedBy.get(datacentre);
+        return leader == null ? NOBODY : message(leader);
+    }
+
+    private static GetClusterInfoResponse modes(GetClusterInfoRequest request) {
+        return GetClusterInfoResponse.newBuilder().addServiceModes(ServiceMode.PD_SVC_MODE).build();
+    }
+
+    private static org.pdtoolkit.wire.pdpb.Member message(Member member) {
+        return org.pdtoolkit.wire.pdpb.Member.newBuilder()
+                .setName(member.name())
+                .setMemberId(member.id())
+                .addAllPeerUrls(member.peerUrls())
+                .addAllClientUrls(member.clientUrls())
+                .build();
+    }
+}

@@ -1,0 +1,196 @@
+package org.pdtoolkit.pdapi.grpc.operator;
+
+import com.google.protobuf.ByteString;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionRequests;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.scheduler.ScatterRequest;
+import org.pdtoolkit.schedule.scheduler.SplitRequest;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.pdpb.GetOperatorRequest;
+import org.pdtoolkit.wire.pdpb.GetOperatorResponse;
+import org.pdtoolkit.wire.pdpb.OperatorStatus;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.ScatterRegionRequest;
+import org.pdtoolkit.wire.pdpb.ScatterRegionResponse;
+import org.pdtoolkit.wire.pdpb.SplitAndScatterRegionsRequest;
+import org.pdtoolkit.wire.pdpb.SplitAndScatterRegionsResponse;
+import org.pdtoolkit.wire.pdpb.SplitRegionsRequest;
+import org.pdtoolkit.wire.pdpb.SplitRegionsResponse;
+
+/**
+ * Orders of clients: TiDB, BR and Lightning split and spread regions before they fill them.
+ *
+ * <p>Source: {@code ScatterRegion} and its neighbours in PD's {@code server/grpc_service.go}.
+ */
+public final class OperatorCalls implements PdCalls {
+    private final PdScheduling cluster;
+    private final RegionRequests requests;
+
+    public OperatorCalls(PdScheduling cluster, LongRequests longRequests) {
+        this.cluster = cluster;
+        this.requests = new RegionRequests(longRequests);
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        Access access = Access.BOOTSTRAPPED_FIRST;
+        table.unaryLater(PDGrpc.getGetOperatorMethod(), access, this::operator)
+                .unaryLater(PDGrpc.getScatterRegionMethod(), access, this::scatter)
+                .unaryLater(PDGrpc.getSplitRegionsMethod(), access, this::split)
+                .unaryLater(
+                        PDGrpc.getSplitAndScatterRegionsMethod(),
+                        Access.BOOTSTRAPPED,
+                        this::splitAndScatter);
+    }
+
+    private CompletionStage<GetOperatorResponse> operator(GetOperatorRequest request) {
+        long id = request.getRegionId();
+        return cluster.ask(
+                state -> {
+                    Operator running = state.operators().get(id);
+                    Operator operator = running == null ? state.operators().record(id) : running;
+                    if (operator == null) {
+                        throw new Refusal(ClusterErrors.OPERATOR_NOT_FOUND);
+                    }
+                    return GetOperatorResponse.newBuilder()
+                            .setRegionId(id)
+                            .setDesc(ByteString.copyFromUtf8(operator.description()))
+                            .setKind(ByteString.copyFromUtf8(Kind.text(operator.kinds())))
+                            .setStatus(status(operator.status()))
+                            .build();
+                });
+    }
+
+    private static OperatorStatus status(Operator.Status status) {
+        return switch (status) {
+            case CREATED, STARTED -> OperatorStatus.RUNNING;
+            case SUCCESS -> OperatorStatus.SUCCESS;
+            case CANCELED -> OperatorStatus.CANCEL;
+            case REPLACED -> OperatorStatus.REPLACE;
+            case EXPIRED, TIMEOUT -> OperatorStatus.TIMEOUT;
+        };
+    }
+
+    private CompletionStage<ScatterRegionResponse> scatter(ScatterRegionRequest request) {
+        if (request.getRegionsIdCount() == 0) {
+            return requests.operator(state -> scatterOne(state, request))
+                    .thenApply(
+                            done ->
+                                    ScatterRegionResponse.newBuilder()
+                                            .setFinishedPercentage(100)
+                                            .build());
+        }
+        return scatter(
+                        request.getRegionsIdList(),
+                        request.getGroup(),
+                        request.getRetryLimit(),
+                        request.getSkipStoreLimit())
+                .thenApply(
+                        done ->
+                                ScatterRegionResponse.newBuilder()
+                                        .setFinishedPercentage(done.percentage())
+                                        .addAllFailedRegionsId(done.failures().keySet())
+                                        .build());
+    }
+
+    private CompletableFuture<ScatterRequest> scatter(
+            Collection<Long> ids, String group, long retries, boolean freeRemovals) {
+        return cluster.ask(state -> requireAny(state, ids))
+                .thenCompose(known -> requests.scatter(ids, group, bounded(retries), freeRemovals));
+    }
+
+    private static boolean requireAny(Scheduling state, Collection<Long> ids) {
+        if (ids.stream().noneMatch(id -> state.cluster().regions().get(id) != null)) {
+            throw new Refusal(
+                    ids.size() == 1
+                            ? ClusterErrors.SCATTER_REGION_UNKNOWN
+                            : ClusterErrors.SCATTER_NOTHING);
+        }
+        return true;
+    }
+
+    private static int bounded(long retries) {
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(0, retries));
+    }
+
+    /** The form of old clients, which may describe a region that PD has not heard of yet. */
+    private static void scatterOne(Scheduling state, ScatterRegionRequest request) {
+        Region region = state.cluster().regions().get(request.getRegionId());
+        if (region == null) {
+            if (!request.hasRegion()) {
+                throw new Refusal(ClusterErrors.OPERATOR_REGION_UNKNOWN);
+            }
+            region =
+                    RegionMessages.region(request.getRegion()).toBuilder()
+                            .leader(
+                                    request.hasLeader()
+                                            ? RegionMessages.peer(request.getLeader())
+                                            : null)
+                            .build();
+        }
+        Operator operator;
+        try {
+            operator =
+                    state.scatter()
+                            .scatter(region, request.getGroup(), request.getSkipStoreLimit());
+        } catch (OperatorRefused e) {
+            if (e.passing()) {
+                throw e;
+            }
+            throw new Refusal(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
+        }
+        if (operator != null && !state.scatter().start(operator)) {
+            throw new Refusal(ClusterErrors.OPERATOR_NOT_ADDED);
+        }
+    }
+
+    private CompletionStage<SplitRegionsResponse> split(SplitRegionsRequest request) {
+        return split(request.getSplitKeysList(), request.getRetryLimit())
+                .thenApply(
+                        done ->
+                                SplitRegionsResponse.newBuilder()
+                                        .setFinishedPercentage(done.percentage())
+                                        .addAllRegionsId(done.newRegions())
+                                        .build());
+    }
+
+    private CompletableFuture<SplitRequest> split(List<ByteString> keys, long retries) {
+        return requests.split(keys.stream().map(RegionMessages::bytes).toList(), bounded(retries));
+    }
+
+    private CompletionStage<SplitAndScatterRegionsResponse> splitAndScatter(
+            SplitAndScatterRegionsRequest request) {
+        return split(request.getSplitKeysList(), request.getRetryLimit())
+                .thenCompose(
+                        split ->
+                                scatter(
+                                                split.newRegions(),
+                                                request.getGroup(),
+                                                request.getRetryLimit(),
+                                                false)
+                                        .thenApply(
+                                                scattered ->
+                                                        SplitAndScatterRegionsResponse.newBuilder()
+                                                                .addAllRegionsId(split.newRegions())
+                                                                .setSplitFinishedPercentage(
+                                                                        split.percentage())
+                                                                .setScatterFinishedPercentage(
+                                                                        scattered.percentage())
+                                                                .build()));
+    }
+}

@@ -1,0 +1,102 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
+import org.pdtoolkit.wire.pdpb.KeyRange;
+
+/**
+ * The regions of several key ranges, each region once.
+ *
+ * <p>Source: {@code BatchScanRegions} and {@code scanRegion} in PD's {@code pkg/core/region.go}.
+ */
+final class BatchScan {
+    private BatchScan() {}
+
+    /**
+     * @throws Refusal the ranges are not in order, or a part of them has no region although all
+     *     must have one
+     */
+    static List<Region> run(RegionReads regions, BatchScanRegionsRequest request) {
+        int limit = request.getLimit();
+        List<Region> found = new ArrayList<>();
+        for (KeySpan span : joined(request.getRangesList())) {
+            List<Region> some = regions.scan(span, limit);
+            if (request.getContainAllKeyRange()) {
+                requireAll(span, some, limit);
+            }
+            for (Region region : some) {
+                boolean again = !found.isEmpty() && found.get(found.size() - 1).id() == region.id();
+                if (!again) {
+                    found.add(region);
+                }
+            }
+            if (limit > 0 && found.size() >= limit) {
+                return found.subList(0, limit);
+            }
+        }
+        return found;
+    }
+
+    /** Ranges that meet are one. */
+    private static List<KeySpan> joined(List<KeyRange> ranges) {
+        List<KeySpan> spans = new ArrayList<>();
+        KeySpan before = null;
+        for (KeyRange range : ranges) {
+            Bytes start = RegionMessages.bytes(range.getStartKey());
+            Bytes end = RegionMessages.bytes(range.getEndKey());
+            if (before != null && start.compareTo(before.end()) < 0) {
+                throw new Refusal(ClusterErrors.RANGES_OVERLAP);
+            }
+            if (!end.isEmpty() && start.compareTo(end) > 0) {
+                throw new Refusal(ClusterErrors.RANGE_BACKWARDS);
+            }
+            before = new KeySpan(start, end);
+            int last = spans.size() - 1;
+            if (last >= 0 && spans.get(last).end().equals(start)) {
+                spans.set(last, new KeySpan(spans.get(last).start(), end));
+            } else {
+                spans.add(before);
+            }
+        }
+        return spans;
+    }
+
+    private static void requireAll(KeySpan span, List<Region> found, int limit) {
+        Bytes lastStart = Bytes.EMPTY;
+        Bytes lastEnd = span.start();
+        for (Region region : found) {
+            if (!lastEnd.isEmpty() && region.startKey().compareTo(lastEnd) > 0) {
+                throw new Refusal(
+                        ClusterErrors.HOLE_BETWEEN_REGIONS,
+                        span.start().toHex(),
+                        span.end().toHex(),
+                        lastStart.toHex(),
+                        lastEnd.toHex(),
+                        region.startKey().toHex(),
+                        region.endKey().toHex());
+            }
+            lastStart = region.startKey();
+            lastEnd = region.endKey();
+        }
+        boolean cutShort = limit > 0 && found.size() >= limit;
+        if (!cutShort
+                && !span.end().isEmpty()
+                && !lastEnd.isEmpty()
+                && lastEnd.compareTo(span.end()) < 0) {
+            throw new Refusal(
+                    ClusterErrors.HOLE_AFTER_REGIONS,
+                    span.start().toHex(),
+                    span.end().toHex(),
+                    lastStart.toHex(),
+                    lastEnd.toHex());
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.cluster.region.RegionReport;
+import org.pdtoolkit.cluster.replication.ReplicationMode;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.net.port.PlainBytes;
+import org.pdtoolkit.net.port.WireStream;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.ReportBucketsRequest;
+import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
+
+/** What stores report of their regions, on streams that stay open. */
+public final class HeartbeatCalls implements PdCalls {
+    /** Reports come as bytes, see {@link RegionReport}. */
+    private static final MethodDescriptor<byte[], RegionHeartbeatResponse> REGIONS =
+            PDGrpc.getRegionHeartbeatMethod().toBuilder(
+                            PlainBytes.INSTANCE,
+                            PDGrpc.getRegionHeartbeatMethod().getResponseMarshaller())
+                    .build();
+
+    private final PdChecks checks;
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+    private final StoreStreams streams;
+    private final BucketReports buckets;
+    private final ReplicationMode replication;
+
+    public HeartbeatCalls(
+            PdChecks checks,
+            PdScheduling cluster,
+            StoreDirectory stores,
+            StoreStreams streams,
+            BucketReports buckets,
+            ReplicationMode replication) {
+        this.checks = checks;
+        this.cluster = cluster;
+        this.stores = stores;
+        this.streams = streams;
+        this.buckets = buckets;
+        this.replication = replication;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.forwardedStream(
+                        REGIONS,
+                        (call, metadata) -> {
+                            Optional<WireStream> wire = WireStream.of(call);
+                            return ServerCalls
+                                    .<byte[], RegionHeartbeatResponse>asyncBidiStreamingCall(
+                                            client -> regions(client, wire))
+                                    .startCall(call, metadata);
+                        })
+                .forwardedStream(
+                        PDGrpc.getReportBucketsMethod(),
+                        ServerCalls.asyncClientStreamingCall(this::buckets));
+    }
+
+    private StreamObserver<byte[]> regions(
+            StreamObserver<RegionHeartbeatResponse> client, Optional<WireStream> wire) {
+        return new RegionHeartbeatStream(
+                checks,
+                cluster,
+                stores,
+                streams,
+                replication,
+                (ServerCallStreamObserver<RegionHeartbeatResponse>) client,
+                wire);
+    }
+
+    private StreamObserver<ReportBucketsRequest> buckets(
+            StreamObserver<ReportBucketsResponse> client) {
+        return new ReportBucketsStream(checks, buckets, client);
+    }
+}

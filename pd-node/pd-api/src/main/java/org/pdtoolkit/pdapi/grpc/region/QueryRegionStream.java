@@ -1,0 +1,147 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.pdapi.grpc.Headers;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
+import org.pdtoolkit.wire.pdpb.QueryRegionResponse;
+import org.pdtoolkit.wire.pdpb.RegionResponse;
+
+/**
+ * One {@code QueryRegion} stream, on which the Go client asks many questions at once: one answer
+ * for each request, in order. A client that does not read its answers is not read from either.
+ *
+ * <p>Thread: the connection's network loop.
+ */
+final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
+    private final PdChecks checks;
+    private final PdScheduling cluster;
+    private final BooleanSupplier inStep;
+    private final QueryCounters counters;
+    private final ServerCallStreamObserver<QueryRegionResponse> client;
+    private boolean stalled;
+    private boolean ended;
+
+    QueryRegionStream(
+            PdChecks checks,
+            PdScheduling cluster,
+            BooleanSupplier inStep,
+            QueryCounters counters,
+            ServerCallStreamObserver<QueryRegionResponse> client) {
+        this.checks = checks;
+        this.cluster = cluster;
+        this.inStep = inStep;
+        this.counters = counters;
+        this.client = client;
+        client.disableAutoRequest();
+        client.setOnReadyHandler(this::onReady);
+        client.setOnCancelHandler(() -> ended = true);
+        client.request(1);
+    }
+
+    private void onReady() {
+        if (stalled && !ended) {
+            stalled = false;
+            client.request(1);
+        }
+    }
+
+    @Override
+    public void onNext(QueryRegionRequest request) {
+        if (ended) {
+            return;
+        }
+        Optional<Status> refusal = checks.clusterRefusal(request.getHeader());
+        if (refusal.isPresent()) {
+            ended = true;
+            client.onError(refusal.get().asRuntimeException());
+            return;
+        }
+        long begin = System.nanoTime();
+        QueryRegionResponse answer = answer(request);
+        counters.queried(request.getHeader(), answer.getHeader().hasError(), begin);
+        client.onNext(answer);
+        stalled = !client.isReady();
+        if (!stalled) {
+            client.request(1);
+        }
+    }
+
+    private QueryRegionResponse answer(QueryRegionRequest request) {
+        RegionReads regions = cluster.regions();
+        if (checks.serving()) {
+            if (!checks.bootstrapped()) {
+                return refused(ErrorCatalogue.NOT_BOOTSTRAPPED);
+            }
+        } else if (!inStep.getAsBoolean()) {
+            return refused(ClusterErrors.REGION_NOT_FOUND);
+        }
+        QueryRegionResponse.Builder response =
+                QueryRegionResponse.newBuilder().setHeader(checks.header());
+        boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
+        // Clients look for the answer to the n-th question at the n-th place.
+        long begin = System.nanoTime();
+        for (ByteString key : request.getKeysList()) {
+            response.addKeyIdMap(found(response, regions.at(RegionMessages.bytes(key)), buckets));
+        }
+        counters.byKeys().done(request.getKeysCount(), begin);
+        begin = System.nanoTime();
+        for (ByteString key : request.getPrevKeysList()) {
+            Region at = regions.at(RegionMessages.bytes(key));
+            response.addPrevKeyIdMap(
+                    found(response, at == null ? null : regions.previous(at), buckets));
+        }
+        counters.byPrevKeys().done(request.getPrevKeysCount(), begin);
+        begin = System.nanoTime();
+        for (long id : request.getIdsList()) {
+            if (id != 0 && found(response, regions.get(id), buckets) == 0) {
+                response.putRegionsById(id, RegionResponse.getDefaultInstance());
+            }
+        }
+        counters.byIds().done(request.getIdsCount(), begin);
+        return response.build();
+    }
+
+    /** Adds the region, once; its id, or 0 when there is none. */
+    private static long found(
+            QueryRegionResponse.Builder response, Region region, boolean buckets) {
+        if (region == null) {
+            return 0;
+        }
+        if (!response.containsRegionsById(region.id())) {
+            response.putRegionsById(region.id(), RegionMessages.response(region, buckets));
+        }
+        return region.id();
+    }
+
+    private QueryRegionResponse refused(ErrorRow row) {
+        return QueryRegionResponse.newBuilder()
+                .setHeader(Headers.failure(checks.clusterId(), row.header(), row.text()))
+                .build();
+    }
+
+    @Override
+    public void onCompleted() {
+        if (!ended) {
+            ended = true;
+            client.onCompleted();
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        ended = true;
+    }
+}

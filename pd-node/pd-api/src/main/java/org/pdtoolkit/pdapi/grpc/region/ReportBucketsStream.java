@@ -1,0 +1,77 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.pdapi.grpc.Headers;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.ReportBucketsRequest;
+import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
+
+/**
+ * One {@code ReportBuckets} stream, see {@link BucketReports}.
+ *
+ * <p>Source: {@code ReportBuckets} in PD's {@code server/grpc_service.go}.
+ *
+ * <p>Thread: the connection's network loop.
+ */
+final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> {
+    private final PdChecks checks;
+    private final BucketReports reports;
+    private final StreamObserver<ReportBucketsResponse> client;
+    private boolean ended;
+
+    ReportBucketsStream(
+            PdChecks checks, BucketReports reports, StreamObserver<ReportBucketsResponse> client) {
+        this.checks = checks;
+        this.reports = reports;
+        this.client = client;
+        ((ServerCallStreamObserver<ReportBucketsResponse>) client)
+                .setOnCancelHandler(() -> ended = true);
+    }
+
+    @Override
+    public void onNext(ReportBucketsRequest report) {
+        if (ended) {
+            return;
+        }
+        if (!checks.bootstrapped()) {
+            ended = true;
+            ErrorCatalogue row = ErrorCatalogue.NOT_BOOTSTRAPPED;
+            client.onNext(
+                    ReportBucketsResponse.newBuilder()
+                            .setHeader(Headers.failure(checks.clusterId(), row, row.text()))
+                            .build());
+            client.onCompleted();
+            return;
+        }
+        Optional<Status> refusal = checks.refusal(report.getHeader());
+        if (refusal.isPresent()) {
+            end(refusal.get());
+        } else {
+            reports.heard(report.getBuckets());
+        }
+    }
+
+    private void end(Status status) {
+        if (!ended) {
+            ended = true;
+            client.onError(status.asRuntimeException());
+        }
+    }
+
+    /** PD ends the stream so; stores do not look at it. */
+    @Override
+    public void onCompleted() {
+        end(ClusterErrors.STREAM_HALF_CLOSED.status());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        ended = true;
+    }
+}

@@ -1,0 +1,97 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
+import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
+
+/**
+ * Gives the leader's regions to followers, this project's and PD's: first all, or what a follower
+ * has missed, then changes as they come.
+ *
+ * <p>Source: PD's {@code pkg/syncer/server.go}.
+ */
+public final class SyncCalls implements PdCalls {
+    /** How often a follower hears something. */
+    public static final long KEEP_ALIVE_MILLIS = 10_000;
+
+    private final PdChecks checks;
+    private final PdScheduling cluster;
+    private final RegionHistory history;
+    private final Executor sender;
+
+    /** By the names of the members. */
+    private final Map<String, SyncRegionsStream> followers = new ConcurrentHashMap<>();
+
+    /**
+     * @param sender runs what sends, a batch at a time
+     */
+    public SyncCalls(
+            PdChecks checks, PdScheduling cluster, RegionHistory history, Executor sender) {
+        this.checks = checks;
+        this.cluster = cluster;
+        this.history = history;
+        this.sender = sender;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.stream(
+                PDGrpc.getSyncRegionsMethod(), ServerCalls.asyncBidiStreamingCall(this::stream));
+    }
+
+    private StreamObserver<SyncRegionRequest> stream(StreamObserver<SyncRegionResponse> client) {
+        return new SyncRegionsStream(
+                this, checks, (ServerCallStreamObserver<SyncRegionResponse>) client);
+    }
+
+    PdScheduling cluster() {
+        return cluster;
+    }
+
+    RegionHistory history() {
+        return history;
+    }
+
+    Executor sender() {
+        return sender;
+    }
+
+    /** One stream a member: a new one ends the old one. */
+    void bind(String member, SyncRegionsStream stream) {
+        SyncRegionsStream old = followers.put(member, stream);
+        if (old != null && old != stream) {
+            old.end(ClusterErrors.SYNC_REPLACED.status());
+        }
+    }
+
+    void ended(SyncRegionsStream stream) {
+        followers.values().remove(stream);
+    }
+
+    /** Regions have changed. Thread: any; never blocks. */
+    public void changed() {
+        followers.values().forEach(SyncRegionsStream::goOn);
+    }
+
+    /** To be called every {@link #KEEP_ALIVE_MILLIS}. */
+    public void keepAlive() {
+        followers.values().forEach(SyncRegionsStream::keepAlive);
+    }
+
+    /** This member leads no more. */
+    public void stop() {
+        followers.values().forEach(stream -> stream.end(ClusterErrors.SYNC_STOPPED.status()));
+    }
+}

@@ -1,0 +1,188 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.region.SyncMessages;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
+import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
+
+/**
+ * One {@code SyncRegions} stream. It sends as fast as the follower reads, and a batch at a time, so
+ * that others get their turn on the sending thread.
+ *
+ * <p>Thread: any; what is sent is guarded by this.
+ */
+final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
+    private static final int BATCH = 1_000;
+
+    private final SyncCalls calls;
+    private final PdChecks checks;
+    private final ServerCallStreamObserver<SyncRegionResponse> client;
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private boolean ended;
+
+    /** All regions while the follower gets them; else null. */
+    private RegionReads all;
+
+    /** How many of {@link #all} were sent, and up to which key. */
+    private long position;
+
+    private Bytes reached = Bytes.EMPTY;
+
+    /** Number of the next change for the follower; less than 0 before it has asked. */
+    private long next = -1;
+
+    SyncRegionsStream(
+            SyncCalls calls, PdChecks checks, ServerCallStreamObserver<SyncRegionResponse> client) {
+        this.calls = calls;
+        this.checks = checks;
+        this.client = client;
+        client.setOnReadyHandler(this::goOn);
+        client.setOnCancelHandler(this::canceled);
+    }
+
+    @Override
+    public void onNext(SyncRegionRequest request) {
+        Optional<Status> refusal = checks.clusterRefusal(request.getHeader());
+        if (refusal.isPresent()) {
+            end(refusal.get());
+            return;
+        }
+        calls.bind(request.getMember().getName(), this);
+        // Both at once on the thread that changes them: no change falls between.
+        var unused =
+                calls.cluster()
+                        .ask(
+                                state -> {
+                                    begin(
+                                            request.getStartIndex(),
+                                            state.cluster().regions().snapshot());
+                                    return true;
+                                })
+                        .exceptionally(
+                                failure -> {
+                                    end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+                                    return false;
+                                });
+    }
+
+    private synchronized void begin(long from, RegionReads regions) {
+        long now = calls.history().next();
+        boolean known = from != 0 && calls.history().since(from, 1) != null;
+        next = known ? from : now;
+        all = known ? null : regions;
+        position = 0;
+        reached = Bytes.EMPTY;
+        if (from == now && known) {
+            client.onNext(message(now, List.of()));
+        }
+        goOn();
+    }
+
+    /** Sends what there is, soon. */
+    void goOn() {
+        if (woken.compareAndSet(false, true)) {
+            calls.sender().execute(this::sendSome);
+        }
+    }
+
+    private void sendSome() {
+        woken.set(false);
+        synchronized (this) {
+            if (ended || next < 0 || !client.isReady()) {
+                return;
+            }
+            if (all != null) {
+                sendAll();
+            } else if (!sendChanges()) {
+                return;
+            }
+        }
+        goOn();
+    }
+
+    /** The next regions of all. Behind the last an empty message says where the changes begin. */
+    private void sendAll() {
+        List<Region> some = all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
+        if (some.isEmpty()) {
+            all = null;
+            client.onNext(message(next, some));
+            return;
+        }
+        client.onNext(message(position, some));
+        position += some.size();
+        reached = some.get(some.size() - 1).endKey();
+        if (reached.isEmpty()) {
+            all = null;
+            client.onNext(message(next, List.of()));
+        }
+    }
+
+    private boolean sendChanges() {
+        List<Region> some = calls.history().since(next, BATCH);
+        if (some == null) {
+            // Too slow for the history: it has to begin anew.
+            end(Status.UNAVAILABLE.withDescription("the changes were too many: ask for all"));
+            return false;
+        }
+        if (some.isEmpty()) {
+            return false;
+        }
+        client.onNext(message(next, some));
+        next += some.size();
+        return true;
+    }
+
+    synchronized void keepAlive() {
+        if (!ended && all == null && next >= 0 && client.isReady()) {
+            client.onNext(message(next, List.of()));
+        }
+    }
+
+    private SyncRegionResponse message(long start, List<Region> regions) {
+        return SyncMessages.of(regions).setHeader(checks.header()).setStartIndex(start).build();
+    }
+
+    void end(Status status) {
+        synchronized (this) {
+            if (!ended) {
+                ended = true;
+                client.onError(status.asRuntimeException());
+            }
+        }
+        calls.ended(this);
+    }
+
+    private void canceled() {
+        synchronized (this) {
+            ended = true;
+        }
+        calls.ended(this);
+    }
+
+    @Override
+    public void onCompleted() {
+        synchronized (this) {
+            if (!ended) {
+                ended = true;
+                client.onCompleted();
+            }
+        }
+        calls.ended(this);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        canceled();
+    }
+}

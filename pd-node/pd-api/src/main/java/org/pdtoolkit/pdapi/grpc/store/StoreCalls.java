@@ -1,0 +1,166 @@
+package org.pdtoolkit.pdapi.grpc.store;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ValueRange;
+import org.pdtoolkit.cluster.replication.ReplicationMode;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreHeartbeats;
+import org.pdtoolkit.cluster.store.StoreRegistration;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.GoText;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.metapb.Cluster;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.GetAllStoresRequest;
+import org.pdtoolkit.wire.pdpb.GetAllStoresResponse;
+import org.pdtoolkit.wire.pdpb.GetClusterConfigRequest;
+import org.pdtoolkit.wire.pdpb.GetClusterConfigResponse;
+import org.pdtoolkit.wire.pdpb.GetStoreRequest;
+import org.pdtoolkit.wire.pdpb.GetStoreResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.PutClusterConfigRequest;
+import org.pdtoolkit.wire.pdpb.PutClusterConfigResponse;
+import org.pdtoolkit.wire.pdpb.PutStoreRequest;
+import org.pdtoolkit.wire.pdpb.PutStoreResponse;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
+
+/** Stores: who they are, how they are, and the cluster that they make up. */
+public final class StoreCalls implements PdCalls {
+    private final PdCluster identity;
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+    private final StoreRegistration registration;
+    private final StoreHeartbeats heartbeats;
+    private final ReplicationMode replication;
+
+    /**
+     * @param replication stores are told of it, and say how far they are
+     */
+    public StoreCalls(
+            PdCluster identity,
+            PdScheduling cluster,
+            StoreDirectory stores,
+            StoreHeartbeats heartbeats,
+            ReplicationMode replication) {
+        this.identity = identity;
+        this.cluster = cluster;
+        this.stores = stores;
+        this.registration = new StoreRegistration(cluster, stores);
+        this.heartbeats = heartbeats;
+        this.replication = replication;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.unary(PDGrpc.getGetStoreMethod(), Access.BOOTSTRAPPED, this::store)
+                .unary(PDGrpc.getGetAllStoresMethod(), Access.BOOTSTRAPPED, this::allStores)
+                .unaryLater(PDGrpc.getPutStoreMethod(), Access.BOOTSTRAPPED, this::putStore)
+                .unaryLater(PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
+                .unary(PDGrpc.getGetClusterConfigMethod(), Access.BOOTSTRAPPED, this::config)
+                .unaryLater(
+                        PDGrpc.getPutClusterConfigMethod(), Access.BOOTSTRAPPED, this::putConfig);
+    }
+
+    private GetStoreResponse store(GetStoreRequest request) {
+        long id = request.getStoreId();
+        Store store = stores.get(id);
+        if (store == null) {
+            throw new Refusal(ClusterErrors.STORE_NOT_FOUND, Long.toUnsignedString(id));
+        }
+        return GetStoreResponse.newBuilder().setStore(store).setStats(stores.stats(id)).build();
+    }
+
+    private GetAllStoresResponse allStores(GetAllStoresRequest request) {
+        GetAllStoresResponse.Builder response = GetAllStoresResponse.newBuilder();
+        for (Store store : stores.all()) {
+            if (!request.getExcludeTombstoneStores() || !StoreDirectory.removed(store)) {
+                response.addStores(store);
+            }
+        }
+        return response.build();
+    }
+
+    private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
+        Store store = request.hasStore() ? request.getStore() : null;
+        long id = request.getStore().getId();
+        if (!identity.idPool().observe(id) && !stores.knows(id)) {
+            throw new Refusal(ClusterErrors.STORE_INVALID, RegionValidator.ID_TOO_LARGE);
+        }
+        return cluster.change(state -> registration.decide(store))
+                .thenCompose(done -> replication.status())
+                .thenApply(
+                        status ->
+                                PutStoreResponse.newBuilder().setReplicationStatus(status).build());
+    }
+
+    private CompletionStage<StoreHeartbeatResponse> heartbeat(StoreHeartbeatRequest request) {
+        if (!request.hasStats()) {
+            throw new Refusal(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
+        }
+        long id = request.getStats().getStoreId();
+        // Before the checks: a store that joined after a backup is unknown to the restored cluster.
+        identity.idPool().observe(id);
+        identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
+        if (stores.removed(id)) {
+            throw new Refusal(ClusterErrors.STORE_REMOVED);
+        }
+        if (!stores.knows(id)) {
+            throw new Refusal(ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));
+        }
+        if (request.hasDrAutosyncStatus()) {
+            replication.storeReported(id, request.getDrAutosyncStatus());
+        }
+        return heartbeats
+                .heard(request)
+                .thenCombine(
+                        replication.status(),
+                        (answer, status) -> answer.setReplicationStatus(status).build());
+    }
+
+    private GetClusterConfigResponse config(GetClusterConfigRequest request) {
+        Bytes record = cluster.records().get(Records.CLUSTER);
+        return GetClusterConfigResponse.newBuilder().setCluster(decoded(record)).build();
+    }
+
+    private static Cluster decoded(Bytes record) {
+        try {
+            return record == null
+                    ? Cluster.getDefaultInstance()
+                    : Cluster.parseFrom(record.asByteBuffer());
+        } catch (com.google.protobuf.InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the cluster's record is damaged", e);
+        }
+    }
+
+    private CompletableFuture<PutClusterConfigResponse> putConfig(PutClusterConfigRequest request) {
+        Cluster wanted = request.getCluster();
+        long own = identity.clusterId();
+        if (wanted.getId() != own) {
+            throw new Refusal(
+                    ClusterErrors.CLUSTER_META_MISMATCH,
+                    request.hasCluster() ? GoText.of(wanted) : "<nil>",
+                    Long.toUnsignedString(own));
+        }
+        ValueRange.whole(0, 1024)
+                .check("max_peer_count", Integer.toUnsignedLong(wanted.getMaxPeerCount()));
+        Cluster known =
+                Cluster.newBuilder().setId(own).setMaxPeerCount(wanted.getMaxPeerCount()).build();
+        Bytes record = Bytes.wrap(known.toByteArray());
+        return cluster.change(
+                state ->
+                        new Change.Writes()
+                                .put(Records.CLUSTER, record)
+                                .answer(PutClusterConfigResponse.getDefaultInstance()));
+    }
+}

@@ -1,0 +1,98 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.HeaderError;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.GetDCLocationInfoRequest;
+import org.pdtoolkit.wire.pdpb.GetDCLocationInfoResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
+import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
+
+/**
+ * By which members keep global timestamps and those of single datacentres in order. Where local
+ * timestamps are off, the answers are empty, as in versions of PD that no longer have them.
+ */
+public final class AllocatorCalls implements PdCalls {
+
+    private final PdLeadership leadership;
+    private final PdDatacentres datacentres;
+
+    public AllocatorCalls(PdLeadership leadership, PdDatacentres datacentres) {
+        this.leadership = leadership;
+        this.datacentres = datacentres;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.unaryLater(PDGrpc.getSyncMaxTSMethod(), Access.ANY_MEMBER, this::pass)
+                .unaryLater(
+                        PDGrpc.getGetDCLocationInfoMethod(), Access.ANY_MEMBER, this::introduce);
+    }
+
+    private CompletionStage<SyncMaxTSResponse> pass(SyncMaxTSRequest request) {
+        if (!datacentres.localTimestamps()) {
+            return CompletableFuture.completedFuture(SyncMaxTSResponse.getDefaultInstance());
+        }
+        long leader = leadership.leader().map(Member::id).orElse(0L);
+        long sender = request.getHeader().getSenderId();
+        if (leader != sender) {
+            throw ErrorCatalogue.SENDER_NOT_LEADER
+                    .status(Long.toUnsignedString(leader), Long.toUnsignedString(sender))
+                    .asRuntimeException();
+        }
+        return datacentres
+                .passTimestamp(TimestampMessages.of(request.getMaxTs()))
+                .thenApply(passed -> response(passed, request.getSkipCheck()));
+    }
+
+    /** A caller that skips the check does not expect to hear how far the allocators had come. */
+    private static SyncMaxTSResponse response(Passed passed, boolean skipCheck) {
+        SyncMaxTSResponse.Builder response =
+                SyncMaxTSResponse.newBuilder().addAllSyncedDcs(passed.datacentres());
+        if (!skipCheck && passed.largest().isPresent()) {
+            response.setMaxLocalTs(TimestampMessages.builder(passed.largest().getAsLong()));
+        }
+        return response.build();
+    }
+
+    private CompletionStage<GetDCLocationInfoResponse> introduce(GetDCLocationInfoRequest request) {
+        return datacentres
+                .introduceAllocator(request.getDcLocation())
+                .handle(
+                        (introduction, failure) ->
+                                failure == null ? response(introduction) : refusal(failure));
+    }
+
+    private static GetDCLocationInfoResponse response(Introduction introduction) {
+        return GetDCLocationInfoResponse.newBuilder()
+                .setSuffix(introduction.suffix())
+                .setMaxTs(TimestampMessages.builder(introduction.timestamp()))
+                .build();
+    }
+
+    private GetDCLocationInfoResponse refusal(Throwable failure) {
+        if (!datacentres.localTimestamps()) {
+            return GetDCLocationInfoResponse.getDefaultInstance();
+        }
+        if (KvException.unwrapped(failure) instanceof PlacementException refused) {
+            if (refused.error() == PlacementError.DATACENTRE_NOT_FOUND) {
+                throw HeaderError.of(ErrorCatalogue.DC_LOCATION_NOT_FOUND, refused.getMessage());
+            }
+            throw refused;
+        }
+        throw new IllegalStateException(failure);
+    }
+}

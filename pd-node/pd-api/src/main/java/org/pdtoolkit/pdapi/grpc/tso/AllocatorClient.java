@@ -1,0 +1,130 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import io.grpc.stub.StreamObserver;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.placement.AllocatorPeers;
+import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.pdpb.GetDCLocationInfoRequest;
+import org.pdtoolkit.wire.pdpb.GetDCLocationInfoResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
+import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
+
+/** Asks other members what {@link AllocatorCalls} answers there. Thread: any; never blocks. */
+public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
+    /** Clients wait for the answer; a member that is not down answers in a round trip. */
+    private static final long ANSWER_MILLIS_MAX = 1_000;
+
+    private final MemberChannels channels;
+    private final RequestHeader header;
+
+    /**
+     * @param memberId id of this member
+     */
+    public AllocatorClient(MemberChannels channels, long memberId) {
+        this.channels = channels;
+        this.header = RequestHeader.newBuilder().setSenderId(memberId).build();
+    }
+
+    @Override
+    public CompletableFuture<Passed> passTimestamp(Member target, long timestamp) {
+        SyncMaxTSRequest request =
+                SyncMaxTSRequest.newBuilder()
+                        .setHeader(header)
+                        .setMaxTs(TimestampMessages.builder(timestamp))
+                        .build();
+        return ask(
+                target,
+                (member, answer) -> member.syncMaxTS(request, answer),
+                SyncMaxTSResponse::getHeader,
+                response ->
+                        new Passed(
+                                response.hasMaxLocalTs()
+                                        ? OptionalLong.of(
+                                                TimestampMessages.of(response.getMaxLocalTs()))
+                                        : OptionalLong.empty(),
+                                response.getSyncedDcsList()));
+    }
+
+    @Override
+    public CompletableFuture<Introduction> introduceAllocator(Member leader, String datacentre) {
+        GetDCLocationInfoRequest request =
+                GetDCLocationInfoRequest.newBuilder()
+                        .setHeader(header)
+                        .setDcLocation(datacentre)
+                        .build();
+        return ask(
+                leader,
+                (member, answer) -> member.getDCLocationInfo(request, answer),
+                GetDCLocationInfoResponse::getHeader,
+                response -> {
+                    if (response.getSuffix() <= 0) {
+                        throw failure("the PD leader does not know the datacentre");
+                    }
+                    return new Introduction(
+                            response.getSuffix(), TimestampMessages.of(response.getMaxTs()));
+                });
+    }
+
+    private <A, T> CompletableFuture<T> ask(
+            Member target,
+            BiConsumer<PDGrpc.PDStub, StreamObserver<A>> call,
+            Function<A, ResponseHeader> headerOf,
+            Function<A, T> result) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        try {
+            PDGrpc.PDStub member =
+                    PDGrpc.newStub(channels.to(target.clientUrls().get(0)))
+                            .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            call.accept(member, observer(target, answer));
+        } catch (IllegalArgumentException unusable) {
+            return CompletableFuture.failedFuture(failure(unusable.getMessage()));
+        }
+        return answer.thenApply(
+                response -> {
+                    if (headerOf.apply(response).hasError()) {
+                        throw failure(headerOf.apply(response).getError().getMessage());
+                    }
+                    return result.apply(response);
+                });
+    }
+
+    private static <A> StreamObserver<A> observer(Member target, CompletableFuture<A> answer) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(A response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                answer.completeExceptionally(failure(target.name() + ": " + error.getMessage()));
+            }
+
+            @Override
+            public void onCompleted() {
+                answer.completeExceptionally(failure(target.name() + " gave no answer"));
+            }
+        };
+    }
+
+    private static PlacementException failure(String message) {
+        return new PlacementException(PlacementError.STORE, message);
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

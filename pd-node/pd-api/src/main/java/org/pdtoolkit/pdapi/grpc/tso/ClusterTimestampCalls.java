@@ -1,0 +1,98 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.store.ClusterTimestamps;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdTimestamps;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.pdpb.GetExternalTimestampRequest;
+import org.pdtoolkit.wire.pdpb.GetExternalTimestampResponse;
+import org.pdtoolkit.wire.pdpb.GetMinTSRequest;
+import org.pdtoolkit.wire.pdpb.GetMinTSResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.ReportMinResolvedTsRequest;
+import org.pdtoolkit.wire.pdpb.ReportMinResolvedTsResponse;
+import org.pdtoolkit.wire.pdpb.SetExternalTimestampRequest;
+import org.pdtoolkit.wire.pdpb.SetExternalTimestampResponse;
+
+/** Timestamps that stores and other clusters agree on by way of PD. */
+public final class ClusterTimestampCalls implements PdCalls {
+
+    private final PdCluster identity;
+    private final PdTimestamps oracle;
+    private final ClusterTimestamps timestamps;
+    private final StoreDirectory stores;
+
+    public ClusterTimestampCalls(
+            PdCluster identity,
+            PdTimestamps oracle,
+            ClusterTimestamps timestamps,
+            StoreDirectory stores) {
+        this.identity = identity;
+        this.oracle = oracle;
+        this.timestamps = timestamps;
+        this.stores = stores;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.unary(
+                        PDGrpc.getReportMinResolvedTSMethod(),
+                        Access.BOOTSTRAPPED,
+                        this::reportMinResolved)
+                .unaryLater(PDGrpc.getGetExternalTimestampMethod(), Access.LEADER, this::external)
+                .unaryLater(
+                        PDGrpc.getSetExternalTimestampMethod(), Access.LEADER, this::setExternal)
+                .unaryLater(PDGrpc.getGetMinTSMethod(), Access.LEADER, this::minimum);
+    }
+
+    private ReportMinResolvedTsResponse reportMinResolved(ReportMinResolvedTsRequest request) {
+        long id = request.getStoreId();
+        if (!stores.knows(id)) {
+            throw new Refusal(ClusterErrors.RESOLVED_STORE_NOT_FOUND, Long.toUnsignedString(id));
+        }
+        timestamps.resolved(id, request.getMinResolvedTs());
+        return ReportMinResolvedTsResponse.getDefaultInstance();
+    }
+
+    private CompletionStage<GetExternalTimestampResponse> external(
+            GetExternalTimestampRequest request) {
+        CompletableFuture<Long> timestamp =
+                identity.bootstrapped()
+                        ? timestamps.external()
+                        : CompletableFuture.completedFuture(0L);
+        return timestamp.thenApply(
+                value -> GetExternalTimestampResponse.newBuilder().setTimestamp(value).build());
+    }
+
+    private CompletionStage<SetExternalTimestampResponse> setExternal(
+            SetExternalTimestampRequest request) {
+        long wanted = request.getTimestamp();
+        return oracle.agreeOnTimestamps(1)
+                .thenCompose(
+                        global -> {
+                            if (Long.compareUnsigned(wanted, global) <= 0
+                                    && !identity.bootstrapped()) {
+                                throw new Refusal(ClusterErrors.EXTERNAL_TIMESTAMP_TOO_EARLY);
+                            }
+                            return timestamps.external(wanted, global);
+                        })
+                .thenApply(done -> SetExternalTimestampResponse.getDefaultInstance());
+    }
+
+    /** With one oracle for all, the smallest timestamp of all is a new one. */
+    private CompletionStage<GetMinTSResponse> minimum(GetMinTSRequest request) {
+        return oracle.agreeOnTimestamps(1)
+                .thenApply(
+                        now ->
+                                GetMinTSResponse.newBuilder()
+                                        .setTimestamp(TimestampMessages.builder(now))
+                                        .build());
+    }
+}

@@ -1,0 +1,19 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import org.pdtoolkit.placement.tso.Timestamps;
+import org.pdtoolkit.wire.pdpb.Timestamp;
+
+/** Timestamps as PD's calls carry them: milliseconds and a count within one. */
+final class TimestampMessages {
+    private TimestampMessages() {}
+
+    static long of(Timestamp timestamp) {
+        return (timestamp.getPhysical() << Timestamps.LOGICAL_BITS) + timestamp.getLogical();
+    }
+
+    static Timestamp.Builder builder(long timestamp) {
+        return Timestamp.newBuilder()
+                .setPhysical(Timestamps.physicalMillis(timestamp))
+                .setLogical(Timestamps.logical(timestamp));
+    }
+}

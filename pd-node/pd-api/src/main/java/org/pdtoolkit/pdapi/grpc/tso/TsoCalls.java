@@ -1,0 +1,74 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import org.pdtoolkit.net.port.WireStream;
+import org.pdtoolkit.pdapi.grpc.Headers;
+import org.pdtoolkit.pdapi.grpc.LeaderChange;
+import org.pdtoolkit.pdapi.grpc.PdCallTable;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdTimestamps;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+import org.pdtoolkit.wire.pdpb.TsoResponse;
+
+/** Timestamps, see {@link TsoStream}. Thread: any; never blocks. */
+public final class TsoCalls implements PdCalls {
+    private final PdCluster cluster;
+    private final PdTimestamps timestamps;
+    private final PdDatacentres datacentres;
+    private final LeaderChange change;
+    private final ScheduledExecutorService timer;
+    private final TsoCounters counters;
+    private final Headers headers = new Headers();
+
+    /**
+     * @param timer runs the retries of requests; its tasks are short
+     * @param counters where requests are counted
+     */
+    public TsoCalls(
+            PdCluster cluster,
+            PdTimestamps timestamps,
+            PdDatacentres datacentres,
+            LeaderChange change,
+            ScheduledExecutorService timer,
+            TsoCounters counters) {
+        this.cluster = cluster;
+        this.timestamps = timestamps;
+        this.datacentres = datacentres;
+        this.change = change;
+        this.timer = timer;
+        this.counters = counters;
+    }
+
+    @Override
+    public void addTo(PdCallTable table) {
+        table.forwardedStream(
+                PDGrpc.getTsoMethod(),
+                (call, metadata) -> {
+                    Optional<WireStream> wire = WireStream.of(call);
+                    return ServerCalls.<TsoRequest, TsoResponse>asyncBidiStreamingCall(
+                                    client -> stream(client, wire))
+                            .startCall(call, metadata);
+                });
+    }
+
+    private StreamObserver<TsoRequest> stream(
+            StreamObserver<TsoResponse> client, Optional<WireStream> wire) {
+        return new TsoStream(
+                cluster,
+                timestamps,
+                datacentres,
+                change,
+                headers,
+                timer,
+                counters,
+                (ServerCallStreamObserver<TsoResponse>) client,
+                wire);
+    }
+}

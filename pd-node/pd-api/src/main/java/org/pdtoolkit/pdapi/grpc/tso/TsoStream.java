@@ -1,0 +1,340 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.netty.buffer.ByteBuf;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.port.WireStream;
+import org.pdtoolkit.pdapi.grpc.Headers;
+import org.pdtoolkit.pdapi.grpc.LeaderChange;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PdTimestamps;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+import org.pdtoolkit.wire.pdpb.TsoResponse;
+
+/**
+ * One {@code Tso} stream: one answer per request, strictly in the order of the requests.
+ *
+ * <p>The next request is taken from the transport only when the one before is answered. That keeps
+ * the order, bounds what a stream can hold, and lets a request that has to wait for the next
+ * millisecond wait on the timer instead of on a thread. A client that does not read its answers is
+ * not read from either.
+ *
+ * <p>Requests of the usual kind are read from the wire and answered there, see {@link WireStream};
+ * the first one, and what cannot be answered at once, comes and goes through gRPC.
+ *
+ * <p>Thread: the connection's network loop, and the timer for retries; the monitor is almost never
+ * contended and is held only for a few instructions and a write to the transport's queue.
+ */
+final class TsoStream implements StreamObserver<TsoRequest> {
+    static final int TRIES_MAX = 10;
+
+    /** How clients name the timestamps of the whole cluster. */
+    private static final String GLOBAL = "global";
+
+    static final long RETRY_PAUSE_MILLIS = 50;
+
+    /** A client that asks in batches is measurably slower without its probes (ADR 0001). */
+    private static final int SINGLES_MIN = 16;
+
+    private final PdCluster cluster;
+    private final PdTimestamps timestamps;
+    private final PdDatacentres datacentres;
+    private final LeaderChange change;
+    private final Headers headers;
+    private final ScheduledExecutorService timer;
+    private final TsoCounters counters;
+    private final ServerCallStreamObserver<TsoResponse> client;
+    private final Optional<WireStream> wire;
+    private final TsoMessages messages = new TsoMessages();
+
+    /** Requests that came through gRPC. */
+    private long delivered;
+
+    /** Requests in a row for one timestamp each. */
+    private long singles;
+
+    private int tries;
+    private long askedNanos;
+    private boolean waiting;
+    private boolean stalled;
+    private boolean halfClosed;
+    private boolean ended;
+
+    TsoStream(
+            PdCluster cluster,
+            PdTimestamps timestamps,
+            PdDatacentres datacentres,
+            LeaderChange change,
+            Headers headers,
+            ScheduledExecutorService timer,
+            TsoCounters counters,
+            ServerCallStreamObserver<TsoResponse> client,
+            Optional<WireStream> wire) {
+        this.cluster = cluster;
+        this.timestamps = timestamps;
+        this.datacentres = datacentres;
+        this.change = change;
+        this.headers = headers;
+        this.timer = timer;
+        this.counters = counters;
+        this.client = client;
+        this.wire = wire;
+        client.disableAutoRequest();
+        client.setOnReadyHandler(this::onReady);
+        client.setOnCancelHandler(this::onCancel);
+        client.request(1);
+    }
+
+    @Override
+    public synchronized void onNext(TsoRequest request) {
+        delivered++;
+        if (!ended) {
+            tries = 0;
+            askedNanos = System.nanoTime();
+            serve(request);
+        }
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+        halfClosed = true;
+        if (!waiting && !ended) {
+            ended = true;
+            client.onCompleted();
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        onCancel();
+    }
+
+    private synchronized void onCancel() {
+        ended = true;
+    }
+
+    private synchronized void onReady() {
+        if (stalled && !ended) {
+            stalled = false;
+            client.request(1);
+        }
+    }
+
+    private synchronized void readFromWire(WireStream stream) {
+        if (!ended && !waiting && !halfClosed) {
+            stream.read(delivered, (data, from, until) -> answerOnWire(stream, data, from, until));
+        }
+    }
+
+    /** Answers a request, if nothing about it is special. */
+    private synchronized boolean answerOnWire(
+            WireStream stream, ByteBuf data, int from, int until) {
+        long begin = System.nanoTime();
+        if (ended
+                || !messages.read(data, from, until)
+                || messages.clusterId() != cluster.clusterId()
+                || messages.clusterId() == 0
+                || !stream.isWritable()) {
+            return false;
+        }
+        long last;
+        try {
+            last = timestamps.allocateTimestamps(messages.count());
+        } catch (PlacementException refused) {
+            return false;
+        }
+        ByteBuf answer = stream.answer(TsoMessages.ANSWER_BYTES_MAX);
+        messages.write(answer, last);
+        stream.send(answer);
+        singles = messages.count() == 1 ? singles + 1 : 0;
+        if (singles >= SINGLES_MIN) {
+            stream.delayProbe();
+        }
+        counters.answered(messages.count(), System.nanoTime() - begin);
+        return true;
+    }
+
+    private void serve(TsoRequest request) {
+        long clusterId = cluster.clusterId();
+        if (clusterId == 0) {
+            end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+            return;
+        }
+        if (request.getHeader().getClusterId() != clusterId) {
+            Optional<Status> refusal =
+                    PdChecks.clusterIdRefusal(clusterId, request.getHeader().getClusterId());
+            refusal.ifPresent(this::end);
+            return;
+        }
+        long count = Integer.toUnsignedLong(request.getCount());
+        if (isLocal(request)) {
+            serveLocal(request, count);
+            return;
+        }
+        long last;
+        try {
+            last = timestamps.allocateTimestamps(count);
+        } catch (PlacementException refused) {
+            if (refused.error() == PlacementError.TSO_SHARED) {
+                agree(request, count);
+            } else {
+                onRefused(request, count, refused);
+            }
+            return;
+        }
+        answer(request, last, 0);
+    }
+
+    /** Whether the client asks for timestamps of a datacentre, and this member knows any. */
+    private boolean isLocal(TsoRequest request) {
+        return !request.getDcLocationBytes().isEmpty()
+                && datacentres.localTimestamps()
+                && !request.getDcLocation().equals(GLOBAL);
+    }
+
+    private void serveLocal(TsoRequest request, long count) {
+        long last;
+        try {
+            last = datacentres.allocateTimestamps(request.getDcLocation(), count);
+        } catch (PlacementException refused) {
+            onRefused(request, count, refused);
+            return;
+        }
+        answer(request, last, PdDatacentres.SUFFIX_BITS);
+    }
+
+    /** Waits without a thread until the allocators of all datacentres have been asked. */
+    private void agree(TsoRequest request, long count) {
+        waiting = true;
+        var unused =
+                timestamps
+                        .agreeOnTimestamps(count)
+                        .whenComplete((last, failure) -> agreed(request, count, last, failure));
+    }
+
+    private synchronized void agreed(TsoRequest request, long count, Long last, Throwable failure) {
+        if (ended) {
+            return;
+        }
+        if (failure == null) {
+            answer(request, last, 0);
+        } else if (KvException.unwrapped(failure) instanceof PlacementException refused) {
+            onRefused(request, count, refused);
+        } else {
+            end(ErrorCatalogue.PLACEMENT_FAILED.status(failure.getMessage()));
+        }
+    }
+
+    private void answer(TsoRequest request, long last, int suffixBits) {
+        counters.answered(
+                Integer.toUnsignedLong(request.getCount()), System.nanoTime() - askedNanos);
+        client.onNext(
+                TsoResponse.newBuilder()
+                        .setHeader(headers.success(cluster.clusterId()))
+                        .setCount(request.getCount())
+                        .setTimestamp(TimestampMessages.builder(last).setSuffixBits(suffixBits))
+                        .build());
+        takeNext();
+        if (!datacentres.localTimestamps()) {
+            wire.ifPresent(stream -> stream.later(() -> readFromWire(stream)));
+        }
+    }
+
+    private void takeNext() {
+        waiting = false;
+        if (halfClosed) {
+            ended = true;
+            client.onCompleted();
+        } else if (client.isReady()) {
+            client.request(1);
+        } else {
+            stalled = true;
+        }
+    }
+
+    private void onRefused(TsoRequest request, long count, PlacementException refused) {
+        switch (refused.error()) {
+            case TSO_NOT_READY, TSO_EXHAUSTED -> {
+                tries++;
+                if (tries < TRIES_MAX) {
+                    counters.retried();
+                    waiting = true;
+                    retryLater(request);
+                    return;
+                }
+            }
+            case NOT_LEADER, NOT_LEADER_ANYMORE -> {
+                // The next leader may be this member, whom the others already name.
+                if (tries++ == 0) {
+                    waiting = true;
+                    var unused = change.over().thenRun(() -> retry(request));
+                    return;
+                }
+            }
+            default -> {
+                // Waiting does not help.
+            }
+        }
+        end(row(refused, count).namedStatus(textArgument(refused, count)));
+    }
+
+    private void retryLater(TsoRequest request) {
+        try {
+            timer.schedule(() -> retry(request), RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException stopping) {
+            end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+        }
+    }
+
+    private synchronized void retry(TsoRequest request) {
+        if (!ended) {
+            serve(request);
+        }
+    }
+
+    private void end(Status status) {
+        ended = true;
+        counters.failed();
+        client.onError(status.asRuntimeException());
+    }
+
+    private static Object textArgument(PlacementException refused, long count) {
+        return switch (refused.error()) {
+            case TSO_COUNT_INVALID -> count;
+            default -> refused.getMessage();
+        };
+    }
+
+    private static ErrorCatalogue row(PlacementException refused, long count) {
+        return switch (refused.error()) {
+            case NOT_LEADER -> ErrorCatalogue.TSO_NOT_LEADER;
+            case NOT_LEADER_ANYMORE -> ErrorCatalogue.TSO_NOT_LEADER_ANYMORE;
+            case TSO_NOT_READY -> ErrorCatalogue.TSO_NOT_READY;
+            case TSO_EXHAUSTED -> ErrorCatalogue.TSO_EXHAUSTED;
+            case TSO_COUNT_INVALID ->
+                    count == 0 ? ErrorCatalogue.TSO_COUNT_ZERO : ErrorCatalogue.TSO_COUNT_TOO_LARGE;
+            case TSO_SHARED, TSO_NOT_AGREED -> ErrorCatalogue.TSO_NOT_AGREED;
+            case DATACENTRE_NOT_FOUND -> ErrorCatalogue.ALLOCATOR_NOT_FOUND;
+            case NOT_ALLOCATOR -> ErrorCatalogue.NOT_ALLOCATOR;
+            case ALREADY_BOOTSTRAPPED,
+                    NOT_BOOTSTRAPPED,
+                    TXN_CONFLICT,
+                    ID_EXHAUSTED,
+                    TOO_MANY_DATACENTRES,
+                    MEMBER_NOT_FOUND,
+                    STORE ->
+                    ErrorCatalogue.PLACEMENT_FAILED;
+        };
+    }
+}

@@ -1,0 +1,128 @@
+package org.pdtoolkit.pdapi.http;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.NodeInfo;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.placement.PdCluster;
+
+/** The cluster as a whole, and this node. */
+public final class ClusterEndpoints implements HttpEndpoints {
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final String NEVER = "0001-01-01T00:00:00Z";
+
+    /** RFC 3339 with as many digits of the fraction as needed. */
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder()
+                    .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
+                    .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+                    .appendLiteral('Z')
+                    .toFormatter(Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    private final PdCluster cluster;
+    private final NodeInfo node;
+    private final IntSupplier maxReplicas;
+
+    /**
+     * @param maxReplicas replication.max-replicas
+     */
+    public ClusterEndpoints(PdCluster cluster, NodeInfo node, IntSupplier maxReplicas) {
+        this.cluster = cluster;
+        this.node = node;
+        this.maxReplicas = maxReplicas;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        HttpReply here = HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.fieldText(node.name()));
+        HttpEndpoint ping = (call, variables) -> done(here);
+        router.add("GET", PdApi.V1 + "/cluster", this::cluster)
+                .add(Router.ANY, PdApi.V1 + "/cluster/status", this::clusterStatus)
+                .add("GET", PdApi.V1 + "/version", this::version)
+                .add("GET", PdApi.V1 + "/status", this::status)
+                .add("GET", PdApi.V1 + "/ping", ping)
+                .add("GET", "/pd/ping", ping);
+    }
+
+    private CompletionStage<HttpReply> cluster(HttpCall call, List<String> variables) {
+        return done(
+                Replies.json(
+                        json -> {
+                            json.writeStartObject();
+                            GoJson.unsignedField(json, "id", cluster.clusterId());
+                            json.writeNumberField("max_peer_count", maxReplicas.getAsInt());
+                            json.writeEndObject();
+                        }));
+    }
+
+    private CompletionStage<HttpReply> clusterStatus(HttpCall call, List<String> variables) {
+        return done(
+                Replies.json(
+                        json -> {
+                            json.writeStartObject();
+                            json.writeStringField(
+                                    "raft_bootstrap_time", time(cluster.bootstrapTimeNanos()));
+                            json.writeBooleanField("is_initialized", cluster.bootstrapped());
+                            json.writeStringField("replication_status", "");
+                            json.writeEndObject();
+                        }));
+    }
+
+    private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
+        return done(
+                Replies.json(
+                        json -> {
+                            json.writeStartObject();
+                            json.writeStringField("version", node.version());
+                            json.writeStringField("build_time", "");
+                            json.writeStringField("hash", "");
+                            json.writeStringField("branch", "");
+                            json.writeEndObject();
+                        }));
+    }
+
+    private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
+        return done(
+                Replies.json(
+                        json -> {
+                            json.writeStartObject();
+                            json.writeStringField("build_ts", node.buildTime());
+                            json.writeStringField("version", node.version());
+                            json.writeStringField("git_hash", node.gitHash());
+                            json.writeNumberField("start_timestamp", node.startTimestampSeconds());
+                            json.writeStringField("kernel_type", "Classic");
+                            json.writeEndObject();
+                        }));
+    }
+
+    /**
+     * @param unixNanos 0 for never
+     */
+    public static String time(long unixNanos) {
+        return unixNanos == 0
+                ? NEVER
+                : TIME.format(
+                        Instant.ofEpochSecond(
+                                Math.floorDiv(unixNanos, NANOS_PER_SECOND),
+                                Math.floorMod(unixNanos, NANOS_PER_SECOND)));
+    }
+
+    private static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+}

@@ -1,0 +1,58 @@
+package org.pdtoolkit.pdapi.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.PdLeadership.Election;
+
+/** The last elections of a PD leader, from any member. PD has no such page. */
+public final class ElectionEndpoints implements HttpEndpoints {
+    static final String PATH = PdApi.V1 + "/members/elections";
+
+    private final PdLeadership leadership;
+
+    public ElectionEndpoints(PdLeadership leadership) {
+        this.leadership = leadership;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", PATH, this::elections);
+    }
+
+    private CompletionStage<HttpReply> elections(HttpCall call, List<String> variables) {
+        return leadership
+                .elections()
+                .handle(
+                        (elections, failure) ->
+                                failure != null
+                                        ? FailureReplies.failed(failure)
+                                        : Replies.json(json -> write(json, elections)));
+    }
+
+    private static void write(JsonGenerator json, List<Election> elections) throws IOException {
+        json.writeStartArray();
+        for (Election each : elections) {
+            json.writeStartObject();
+            json.writeStringField("time", Instant.ofEpochMilli(each.atMillis()).toString());
+            json.writeNumberField("term", each.term());
+            json.writeStringField("leader", each.leader());
+            json.writeStringField("previous_leader", each.previous());
+            json.writeStringField("cause", each.cause());
+            json.writeNumberField("leaderless_ms", each.leaderlessMillis());
+            json.writeNumberField("claim_ms", each.claimMillis());
+            json.writeNumberField("prepare_ms", each.prepareMillis());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+}

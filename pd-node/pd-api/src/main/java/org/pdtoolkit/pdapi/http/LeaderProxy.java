@@ -1,0 +1,179 @@
+package org.pdtoolkit.pdapi.http;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.port.EndToEndFields;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.work.Retry;
+import org.pdtoolkit.pdapi.access.Audit;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.wire.ErrorCatalogue;
+
+/**
+ * Answers on a follower by asking the leader: the follower copies the answer back and never sends
+ * its client elsewhere.
+ *
+ * <p>Without a known leader the first API waits, since the next leader is usually a moment away;
+ * the second answers at once. A request that another member passed on is not passed on again.
+ *
+ * <p>Thread: any; never blocks.
+ */
+final class LeaderProxy {
+
+    private static final long PAUSE_MILLIS = 50;
+    private static final long WAIT_MILLIS_MAX = 3_000;
+
+    /** Of the request, written anew by the client library or here. */
+    private static final Set<String> REQUEST_ANEW =
+            Set.of(
+                    "accept-encoding",
+                    "content-length",
+                    "expect",
+                    "host",
+                    "x-forwarded-certificate-name",
+                    "x-forwarded-for",
+                    "x-forwarded-port");
+
+    /** Of the answer, written anew by this node. */
+    private static final Set<String> ANSWER_ANEW =
+            Set.of(
+                    "access-control-allow-headers",
+                    "access-control-allow-methods",
+                    "access-control-allow-origin",
+                    "content-encoding",
+                    "content-length",
+                    "date");
+
+    private final PdLeadership leadership;
+    private final MemberClient client;
+    private final String ownName;
+    private final Retry retry;
+
+    LeaderProxy(
+            PdLeadership leadership,
+            MemberClient client,
+            String ownName,
+            ScheduledExecutorService timer) {
+        this.leadership = leadership;
+        this.client = client;
+        this.ownName = ownName;
+        this.retry = new Retry(timer, PAUSE_MILLIS, WAIT_MILLIS_MAX);
+    }
+
+    /**
+     * @param local answers here, in case this node becomes the leader while it waits
+     */
+    CompletionStage<HttpReply> forward(
+            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
+        if (call.field(Audit.REDIRECTOR).isPresent()) {
+            return done(Replies.early(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
+        }
+        return retry.ask(() -> attempt(call, v2, local))
+                .thenApply(answer -> answer.orElseGet(LeaderProxy::noLeader));
+    }
+
+    private static HttpReply noLeader() {
+        return Replies.early(false, ErrorCatalogue.REDIRECT_NO_LEADER);
+    }
+
+    private CompletionStage<Optional<HttpReply>> attempt(
+            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
+        if (leadership.serving()) {
+            return local.get().thenApply(Optional::of);
+        }
+        List<String> urls = leadership.leader().map(Member::clientUrls).orElse(List.of());
+        if (!urls.isEmpty()) {
+            return send(call, urls, 0).thenApply(Optional::of);
+        }
+        return v2
+                ? done(Replies.early(true, ErrorCatalogue.LEADER_NIL)).thenApply(Optional::of)
+                : Retry.again();
+    }
+
+    private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {
+        if (next == urls.size()) {
+            return done(Replies.early(false, ErrorCatalogue.REDIRECT_FAILED));
+        }
+        HttpRequest.Builder request;
+        try {
+            request = request(call, urls.get(next));
+        } catch (IllegalArgumentException unusable) {
+            return send(call, urls, next + 1);
+        }
+        return client.send(request)
+                .handle(
+                        (response, failure) ->
+                                failure == null ? done(copy(response)) : send(call, urls, next + 1))
+                .thenCompose(reply -> reply);
+    }
+
+    private HttpRequest.Builder request(HttpCall call, String url) {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(Outbound.http(url + legal(call.target())))
+                        .method(
+                                call.method(),
+                                call.body().length == 0
+                                        ? HttpRequest.BodyPublishers.noBody()
+                                        : HttpRequest.BodyPublishers.ofByteArray(call.body()));
+        for (HttpField field : EndToEndFields.of(call.fields(), REQUEST_ANEW)) {
+            request.header(field.name(), field.value());
+        }
+        if (call.client().getAddress() != null) {
+            request.header("X-Forwarded-For", call.client().getAddress().getHostAddress());
+        }
+        if (!call.certificateName().isEmpty()) {
+            request.header(Audit.FORWARDED_NAME, PdApi.fieldText(call.certificateName()));
+        }
+        return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
+                .header(Audit.REDIRECTOR, ownName);
+    }
+
+    private static HttpReply copy(HttpResponse<byte[]> response) {
+        List<HttpField> fields = new ArrayList<>();
+        response.headers()
+                .map()
+                .forEach(
+                        (name, values) -> {
+                            if (!name.startsWith(":")) {
+                                values.forEach(value -> fields.add(new HttpField(name, value)));
+                            }
+                        });
+        return new HttpReply(
+                response.statusCode(), EndToEndFields.of(fields, ANSWER_ANEW), response.body());
+    }
+
+    /** Encodes what {@link URI} refuses and clients send nevertheless. */
+    static String legal(String target) {
+        StringBuilder out = new StringBuilder(target.length());
+        for (byte signed : target.getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) (signed & 0xff);
+            boolean keep = c > ' ' && c < 0x7f && "\"<>\\^`{|}[]".indexOf(c) < 0;
+            if (keep) {
+                out.append(c);
+            } else {
+                out.append('%').append(HexFormat.of().withUpperCase().toHexDigits(signed));
+            }
+        }
+        return out.toString();
+    }
+
+    private static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+}

@@ -1,0 +1,113 @@
+package org.pdtoolkit.pdapi.http;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
+
+/**
+ * Sends HTTP requests to other members and to stores, with this node's certificate when TLS is on.
+ * Redirects are not followed.
+ *
+ * <p>Thread: any; never blocks. The client behind it is built on first use: most nodes are asked
+ * nothing for a while, and its classes cost start-up time.
+ */
+public final class MemberClient {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Optional<TlsFiles> tls;
+    private HttpClient client;
+
+    /**
+     * @param tls files of this node
+     */
+    public MemberClient(Optional<TlsFiles> tls) {
+        this.tls = tls;
+    }
+
+    /**
+     * Whether this member answers its ping at this client URL. Two members may advertise the same
+     * URL; older ones do not say who they are. Never fails.
+     */
+    public CompletableFuture<Boolean> ping(String name, String clientUrl) {
+        HttpRequest.Builder request;
+        try {
+            request = HttpRequest.newBuilder(Outbound.http(clientUrl + PdApi.V1 + "/ping"));
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return client().sendAsync(
+                        request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
+                        HttpResponse.BodyHandlers.discarding())
+                // The request's own limit ends with the header of the answer.
+                .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .handle(
+                        (response, failure) ->
+                                failure == null
+                                        && response.statusCode() == 200
+                                        && response.headers()
+                                                .firstValue(PdApi.MEMBER_NAME)
+                                                .map(PdApi.fieldText(name)::equals)
+                                                .orElse(true));
+    }
+
+    CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request) {
+        return client().sendAsync(
+                        request.timeout(REQUEST_TIMEOUT).build(),
+                        HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    /**
+     * Returns the body of a 200 response to GET. Unlike the other methods, this one blocks.
+     *
+     * @param target host, port and path; the scheme depends on whether this node uses TLS
+     * @param timeout for the whole exchange, including the body
+     * @throws IOException on any other status, a timeout, or a body above {@code bytesMax}
+     */
+    public byte[] get(String target, Duration timeout, int bytesMax)
+            throws IOException, InterruptedException {
+        String url = (tls.isPresent() ? "https://" : "http://") + target;
+        CompletableFuture<HttpResponse<byte[]>> exchange =
+                client().sendAsync(
+                                HttpRequest.newBuilder(Outbound.http(url)).build(),
+                                head -> new LimitedBody(bytesMax));
+        try {
+            HttpResponse<byte[]> response = exchange.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (response.statusCode() != 200) {
+                throw new IOException("HTTP status " + response.statusCode() + ", expected 200");
+            }
+            return response.body();
+        } catch (TimeoutException e) {
+            throw new IOException("timed out after " + timeout.toMillis() + " ms", e);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().toString(), e);
+        } finally {
+            // Closes the connection of an exchange that has not completed.
+            exchange.cancel(true);
+        }
+    }
+
+    private synchronized HttpClient client() {
+        if (client == null) {
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder()
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .followRedirects(HttpClient.Redirect.NEVER)
+                            .connectTimeout(CONNECT_TIMEOUT);
+            tls.ifPresent(files -> builder.sslContext(TlsContexts.calling(files)));
+            client = builder.build();
+        }
+        return client;
+    }
+}

@@ -1,0 +1,212 @@
+package org.pdtoolkit.pdapi.http;
+
+import java.util.HexFormat;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Measures a regular expression before it is compiled. RE2/J expands counted repetitions, so {@code
+ * ((a{1000}){1000}){1000}} would fill the heap. It also recurses into nested groups, copies a table
+ * for each Unicode class, and folds the case of a range character by character.
+ *
+ * <p>The syntax is not checked here: RE2/J rejects an invalid expression before it expands any.
+ */
+final class PatternSize {
+    static final int DEPTH_MAX = 100;
+
+    /** Sizes stop growing here, so that they cannot overflow. */
+    private static final long SATURATED = Integer.MAX_VALUE;
+
+    private static final int UNICODE_CLASS_SIZE = 100;
+    private static final int FOLDED_CHARACTERS_PER_ELEMENT = 32;
+
+    /** RE2/J 1.8 loops forever when it folds the case of these old Cyrillic letter variants. */
+    private static final int UNFOLDABLE_FIRST = 0x1C80;
+
+    private static final int UNFOLDABLE_LAST = 0x1C88;
+
+    /** Stands for a member of a class that is a class itself, such as {@code \d}. */
+    private static final int CLASS = -1;
+
+    private final String regex;
+    private int at;
+
+    /** Whether the flag {@code i} has occurred; its scope is not tracked. */
+    private boolean foldsCase;
+
+    /** The cost of building character classes, which repetitions share. */
+    private long classes;
+
+    private PatternSize(String regex) {
+        this.regex = regex;
+    }
+
+    /**
+     * Returns the number of characters, classes, groups and operators with all counted repetitions
+     * written out. Large classes count as several.
+     *
+     * @throws Refusal if groups nest deeper than {@link #DEPTH_MAX}, or a case cannot be folded
+     */
+    static long of(String regex) {
+        PatternSize size = new PatternSize(regex);
+        return size.sequence(0) + size.classes;
+    }
+
+    /** Reads up to the parenthesis that closes the current group. */
+    private long sequence(int depth) {
+        if (depth > DEPTH_MAX) {
+            throw RequestPattern.refusal(
+                    "expression nests too deeply: expected at most %d levels", DEPTH_MAX);
+        }
+        long before = 0;
+        // The operand that a repetition at this point would repeat.
+        long last = 0;
+        while (at < regex.length()) {
+            char next = regex.charAt(at++);
+            if (next == ')' && depth > 0) {
+                break;
+            }
+            long count = next == '{' ? count() : 0;
+            if (count > 0) {
+                last = Math.min(SATURATED, (last + 1) * count);
+            } else if (next == '*' || next == '+' || next == '?') {
+                last++;
+            } else if (!skipEmpty(next)) {
+                before = Math.min(SATURATED, before + last);
+                last = next == '(' ? sequence(depth + 1) + 1 : atom(next);
+            }
+        }
+        return before + last;
+    }
+
+    /** Skips {@code (?flags)} or an empty quotation: a repetition applies to what precedes them. */
+    private boolean skipEmpty(char first) {
+        int end = at;
+        if (first == '(' && regex.startsWith("?", at)) {
+            end = skip(at + 1, "imsU-");
+            foldsCase |= regex.substring(at, end).contains("i");
+            end = regex.startsWith(")", end) ? end + 1 : at;
+        } else if (first == '\\' && regex.startsWith("Q\\E", at)) {
+            end = at + 3;
+        }
+        boolean empty = end > at;
+        at = end;
+        return empty;
+    }
+
+    /** Reads the rest of {@code {n}}, {@code {n,}} or {@code {n,m}}; 0 if the brace is literal. */
+    private long count() {
+        int end = skip(at, "0123456789,");
+        if (end == at || !regex.startsWith("}", end)) {
+            return 0;
+        }
+        long largest = 1;
+        long number = 0;
+        for (; at <= end; at++) {
+            char digit = regex.charAt(at);
+            number = Character.isDigit(digit) ? Math.min(SATURATED, number * 10 + digit - '0') : 0;
+            largest = Math.max(largest, number);
+        }
+        return largest;
+    }
+
+    private int skip(int from, String characters) {
+        int end = from;
+        while (end < regex.length() && characters.indexOf(regex.charAt(end)) >= 0) {
+            end++;
+        }
+        return end;
+    }
+
+    private long atom(char first) {
+        int start = at;
+        if (first == '[') {
+            skipClass();
+        } else if (first == '\\' && regex.startsWith("Q", at)) {
+            skipPast("\\E");
+            regex.substring(start, at).chars().forEach(quoted -> fold(quoted, quoted));
+            return at - start;
+        } else {
+            at--;
+            int literal = character();
+            fold(literal, literal);
+        }
+        return 1;
+    }
+
+    private void skipClass() {
+        at += regex.startsWith("^", at) ? 1 : 0;
+        // A bracket in first place is literal.
+        for (boolean first = true; at < regex.length(); first = false) {
+            if (regex.charAt(at) == ']' && !first) {
+                at++;
+                return;
+            }
+            if (regex.startsWith("[:", at) && regex.indexOf(":]", at) >= 0) {
+                skipPast(":]");
+                continue;
+            }
+            int low = character();
+            boolean range =
+                    low != CLASS && regex.startsWith("-", at) && !regex.startsWith("-]", at);
+            at += range ? 1 : 0;
+            fold(low, range ? character() : low);
+        }
+    }
+
+    private void fold(int low, int high) {
+        if (foldsCase && low <= UNFOLDABLE_LAST && high >= UNFOLDABLE_FIRST) {
+            throw RequestPattern.refusal(
+                    "U+%04X to U+%04X cannot be matched without case: leave them out",
+                    UNFOLDABLE_FIRST, UNFOLDABLE_LAST);
+        }
+        classes += foldsCase ? Math.max(0, high - low) / FOLDED_CHARACTERS_PER_ELEMENT : 0;
+    }
+
+    /**
+     * Reads a character or an escape. Returns its code point or {@link #CLASS}; for a short escape,
+     * which stands for a low code point, returns 0.
+     */
+    private int character() {
+        int first = next();
+        if (first != '\\') {
+            return first;
+        }
+        int kind = next();
+        int start = at;
+        if (kind == 'p' || kind == 'P') {
+            classes += UNICODE_CLASS_SIZE;
+            if (next() == '{') {
+                skipPast("}");
+            }
+        } else if (kind == 'x' && !regex.startsWith("{", at)) {
+            at = Math.min(at + 2, regex.length());
+        } else if (kind >= '0' && kind <= '7') {
+            at = Math.min(at + 2, skip(at, "01234567"));
+        } else if (kind == 'x') {
+            skipPast("}");
+            return regex.substring(start, at)
+                    .chars()
+                    .filter(HexFormat::isHexDigit)
+                    .map(HexFormat::fromHexDigit)
+                    .reduce(
+                            0,
+                            (sum, digit) -> Math.min(16 * sum + digit, Character.MAX_CODE_POINT));
+        }
+        if ("dDsSwWpP".indexOf(kind) >= 0) {
+            return CLASS;
+        }
+        return kind < 128 ? 0 : kind;
+    }
+
+    /** Returns the next code point; 0 at the end. */
+    private int next() {
+        int next = at < regex.length() ? regex.codePointAt(at) : 0;
+        at = Math.min(at + Character.charCount(next), regex.length());
+        return next;
+    }
+
+    private void skipPast(String end) {
+        int found = regex.indexOf(end, at);
+        at = found < 0 ? regex.length() : found + end.length();
+    }
+}

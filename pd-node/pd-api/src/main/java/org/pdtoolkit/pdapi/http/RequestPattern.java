@@ -1,0 +1,70 @@
+package org.pdtoolkit.pdapi.http;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import java.util.function.Predicate;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/**
+ * A regular expression from a request, in the syntax of Go's {@code regexp} package. It matches a
+ * string if it matches any part of it.
+ *
+ * <p>RE2/J matches in time proportional to the size of the compiled program times the length of the
+ * input. It bounds neither, so this class does: see {@link PatternSize} for the first.
+ *
+ * <p>Thread: one at a time; an instance serves one request.
+ */
+public final class RequestPattern implements Predicate<String> {
+    static final int CHARS_MAX = 4_096;
+    static final int SIZE_MAX = 5_000;
+
+    /** Instructions times characters, over all strings of one request. */
+    static final long STEPS_MAX = 100_000_000;
+
+    private final Pattern pattern;
+    private long steps;
+
+    private RequestPattern(Pattern pattern) {
+        this.pattern = pattern;
+    }
+
+    /**
+     * @throws Refusal if the expression is invalid or too large
+     */
+    public static RequestPattern compile(String regex) {
+        if (regex.length() > CHARS_MAX) {
+            throw refusal(
+                    "expression too large: %d characters, expected at most %d",
+                    regex.length(), CHARS_MAX);
+        }
+        if (PatternSize.of(regex) > SIZE_MAX) {
+            throw refusal(
+                    "expression too large: more than %d elements with its repetitions expanded",
+                    SIZE_MAX);
+        }
+        try {
+            return new RequestPattern(Pattern.compile(regex));
+        } catch (PatternSyntaxException e) {
+            throw refusal("%s: `%s`", e.getDescription(), e.getPattern());
+        }
+    }
+
+    /**
+     * @throws Refusal if this request has used up {@link #STEPS_MAX}
+     */
+    @Override
+    public boolean test(String input) {
+        steps += (long) pattern.programSize() * (input.length() + 1);
+        if (steps > STEPS_MAX) {
+            throw refusal(
+                    "expression too expensive: it needs more than %d steps for the names to search",
+                    STEPS_MAX);
+        }
+        return pattern.matcher(input).find();
+    }
+
+    static Refusal refusal(String format, Object... arguments) {
+        return new Refusal(RequestErrors.REGEXP, format.formatted(arguments));
+    }
+}

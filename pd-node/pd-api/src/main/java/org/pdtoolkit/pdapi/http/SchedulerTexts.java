@@ -1,0 +1,32 @@
+package org.pdtoolkit.pdapi.http;
+
+import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+
+/** What PD answers when a request to the schedulers is refused. */
+public final class SchedulerTexts {
+    private SchedulerTexts() {}
+
+    public static String of(SchedulerRefused refused) {
+        String name =
+                switch (refused.problem()) {
+                    case EXISTS -> "[PD:scheduler:ErrSchedulerExisted]";
+                    case NOT_FOUND -> "[PD:scheduler:ErrSchedulerNotFound]";
+                    case NOT_LISTED -> "[PD:scheduler:ErrScheduleConfigNotExist]";
+                    case STORE_NOT_FOUND -> "[PD:core:ErrStoreNotFound]";
+                    case WRONG_CONFIG -> "[PD:scheduler:ErrSchedulerConfig]";
+                    case NO_ID -> "[PD:typeutil:ErrBytesToUint64]";
+                    case INVALID, WRONG_TYPE, FIXED, NOT_CONFIGURABLE -> "";
+                };
+        return name + refused.getMessage();
+    }
+
+    /** Of the pages for one scheduler; that which makes schedulers always answers 400. */
+    static int status(SchedulerRefused refused) {
+        return switch (refused.problem()) {
+            case NOT_FOUND, NOT_LISTED -> 404;
+            case STORE_NOT_FOUND, WRONG_TYPE, FIXED -> 500;
+            case EXISTS, WRONG_CONFIG, INVALID, NO_ID -> 400;
+            case NOT_CONFIGURABLE -> 200;
+        };
+    }
+}

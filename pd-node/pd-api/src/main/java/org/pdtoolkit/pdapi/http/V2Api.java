@@ -1,0 +1,211 @@
+package org.pdtoolkit.pdapi.http;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.DecoderText;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+
+/** The forms of PD's second API, {@code /pd/api/v2}: bodies, answers, and refusals. */
+public final class V2Api {
+
+    private V2Api() {}
+
+    public static HttpReply json(GoJson.Content content) {
+        return HttpReply.of(200, Replies.JSON_V2, GoJson.indentedWide(content));
+    }
+
+    public static HttpReply message(int status, String text) {
+        return HttpReply.of(status, Replies.JSON_V2, GoJson.compact(text));
+    }
+
+    public static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+
+    /** The answer of a call, or its refusal, whether that is thrown or comes later. */
+    public static CompletionStage<HttpReply> answer(Supplier<CompletionStage<HttpReply>> call) {
+        CompletionStage<HttpReply> answer;
+        try {
+            answer = call.get();
+        } catch (Refusal | PlacementException refused) {
+            return done(failed(refused));
+        }
+        return answer.exceptionally(V2Api::failed);
+    }
+
+    /** A page that works only once the cluster has its first store. */
+    public static HttpEndpoint page(PdCluster cluster, HttpEndpoint page) {
+        return (call, variables) ->
+                answer(
+                        () -> {
+                            if (!cluster.bootstrapped()) {
+                                throw new Refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+                            }
+                            return page.answer(call, variables);
+                        });
+    }
+
+    private static HttpReply failed(Throwable failure) {
+        Throwable cause = KvException.unwrapped(failure);
+        if (cause instanceof Refusal refused) {
+            // PD calls a body that it cannot read plain text, though it answers in JSON.
+            return HttpReply.of(
+                    refused.row().httpStatus(),
+                    refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
+                    GoJson.compact(refused.getMessage()));
+        }
+        return message(500, FailureReplies.failureText(cause));
+    }
+
+    /**
+     * The object that a request brings.
+     *
+     * @param type how PD names what it should be, for the text of a refusal
+     * @return empty for {@code null}
+     * @throws Refusal it brings something else
+     */
+    public static Map<?, ?> body(HttpCall call, String type) {
+        if (call.body().length == 0) {
+            throw unread("EOF");
+        }
+        Object value;
+        try {
+            value = JsonTree.parseRequest(call.body());
+        } catch (JsonTree.LimitException e) {
+            throw unread(e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw unread(
+                    e.getCause() instanceof JsonParseException problem
+                                    && !(problem instanceof JsonEOFException)
+                            ? DecoderText.of(problem, call.body()).text()
+                            : "unexpected EOF");
+        }
+        if (value instanceof Map<?, ?> fields) {
+            return type.startsWith("map") ? fields : inAnyCase(fields);
+        }
+        if (value == null) {
+            return Map.of();
+        }
+        throw unfit(
+                value, "Go value of type " + (type.startsWith("map") ? "" : "handlers.") + type);
+    }
+
+    /** The names of a struct's fields may be written in any case. */
+    private static Map<String, Object> inAnyCase(Map<?, ?> fields) {
+        Map<String, Object> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        fields.forEach((name, value) -> found.put((String) name, value));
+        return found;
+    }
+
+    private static Refusal unfit(Object value, String target) {
+        return unread("json: cannot unmarshal %s into %s".formatted(kind(value), target));
+    }
+
+    /** PD names the cause as its message, and then once more as the cause. */
+    public static Refusal unread(String cause) {
+        return new Refusal(DataErrors.BODY_NOT_READ, cause + ": " + cause);
+    }
+
+    private static String kind(Object value) {
+        if (value instanceof Number) {
+            return "number";
+        }
+        if (value instanceof Boolean) {
+            return "bool";
+        }
+        if (value instanceof String) {
+            return "string";
+        }
+        return value instanceof Map<?, ?> ? "object" : "array";
+    }
+
+    /** A text of a body; empty when it is not there. */
+    public static String text(Map<?, ?> body, String name, String type) {
+        Object value = body.get(name);
+        if (value == null) {
+            return "";
+        }
+        if (value instanceof String text) {
+            return text;
+        }
+        throw unfit(value, "Go struct field %s.%s of type string".formatted(type, name));
+    }
+
+    /**
+     * A number or a switch of a body; null when it is not there.
+     *
+     * @param kind {@code Integer} or {@code Boolean}
+     */
+    public static <T> T value(Map<?, ?> body, String name, Class<T> kind, String type) {
+        Object value = body.get(name);
+        if (value instanceof Long number && number == number.intValue()) {
+            value = number.intValue();
+        }
+        if (value == null || kind.isInstance(value)) {
+            return kind.cast(value);
+        }
+        throw unfit(
+                value,
+                "Go struct field %s.%s of type %s"
+                        .formatted(type, name, kind == Integer.class ? "int" : "bool"));
+    }
+
+    /** An id of 32 bits without a sign; empty when it is not there. */
+    public static OptionalLong id(Map<?, ?> body, String name, String type) {
+        Object value = body.get(name);
+        if (value == null) {
+            return OptionalLong.empty();
+        }
+        if (value instanceof Long id && id >= 0 && id <= 0xFFFF_FFFFL) {
+            return OptionalLong.of(id);
+        }
+        throw unread(
+                "json: cannot unmarshal %s into Go struct field %s.%s of type uint32"
+                        .formatted(
+                                value instanceof Number ? "number " + value : kind(value),
+                                type,
+                                name));
+    }
+
+    /** Texts by name; a null among them is empty. */
+    public static Map<String, Optional<String>> texts(Map<?, ?> body, String name, String type) {
+        Object value = body.get(name);
+        Map<String, Optional<String>> texts = new TreeMap<>();
+        if (value instanceof Map<?, ?> fields) {
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                Object text = field.getValue();
+                if (text != null && !(text instanceof String)) {
+                    throw unfit(
+                            text,
+                            name.isEmpty()
+                                    ? "Go value of type string"
+                                    : "Go struct field %s.%s of type string".formatted(type, name));
+                }
+                texts.put((String) field.getKey(), Optional.ofNullable((String) text));
+            }
+        } else if (value != null) {
+            throw unfit(
+                    value, "Go struct field %s.%s of type map[string]string".formatted(type, name));
+        }
+        return texts;
+    }
+}

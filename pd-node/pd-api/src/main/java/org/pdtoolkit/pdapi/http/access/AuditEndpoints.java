@@ -1,0 +1,50 @@
+package org.pdtoolkit.pdapi.http.access;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.access.AuditLog;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.pdapi.http.PdApi;
+import org.pdtoolkit.pdapi.http.V2Api;
+
+/** The audit log. PD has no such page. */
+public final class AuditEndpoints implements HttpEndpoints {
+    private static final String PATH = PdApi.V1 + "/audit";
+    private static final int USUAL = 20;
+
+    private final AuditLog log;
+
+    public AuditEndpoints(AuditLog log) {
+        this.log = log;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", PATH, this::records);
+    }
+
+    private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {
+        long before = number(call, "before", Long.MAX_VALUE);
+        long limit = number(call, "limit", USUAL);
+        if (before < 1 || limit < 1) {
+            return V2Api.done(Replies.message(400, "limit and before are whole numbers from 1 on"));
+        }
+        return log.read(before, (int) Math.min(limit, AuditLog.KEPT_MAX))
+                .thenApply(records -> Replies.tree(200, records))
+                .exceptionally(FailureReplies::failed);
+    }
+
+    private static long number(HttpCall call, String name, long absent) {
+        try {
+            return Query.has(call, name) ? Long.parseLong(Query.first(call, name)) : absent;
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package org.pdtoolkit.pdapi.http.gc;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.Barrier;
+import org.pdtoolkit.cluster.gc.BarrierIds;
+import org.pdtoolkit.cluster.gc.GcRules;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.gc.GcState;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.pdapi.http.PdApi;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.PdCluster;
+
+/** Who holds garbage collection back, in the words of old clients. Thread: any; never blocks. */
+public final class GcEndpoints implements HttpEndpoints {
+    private static final String SERVICES = PdApi.V1 + "/gc/safepoint";
+
+    private final PdCluster cluster;
+    private final SafePoints safePoints;
+
+    public GcEndpoints(PdCluster cluster, SafePoints safePoints) {
+        this.cluster = cluster;
+        this.safePoints = safePoints;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", SERVICES, this::services)
+                .add("DELETE", SERVICES + "/{%id}", this::delete)
+                .add(
+                        "GET",
+                        Router.V2_ROOT + "/gc/safepoint/{keyspace}",
+                        V2Api.page(cluster, this::keyspace));
+    }
+
+    private CompletionStage<HttpReply> services(HttpCall call, List<String> variables) {
+        return safePoints
+                .state(GcScope.NO_KEYSPACE, true)
+                .thenApply(scoped -> Replies.json(json -> write(json, scoped.state())))
+                .exceptionally(FailureReplies::failed);
+    }
+
+    private void write(JsonGenerator json, GcState state) throws IOException {
+        List<Barrier> services = new ArrayList<>(state.barriers().values());
+        services.removeIf(barrier -> barrier.id().equals(GcRules.COLLECTOR));
+        services.add(new Barrier(GcRules.COLLECTOR, state.txnSafePoint(), Barrier.NEVER));
+        long now = safePoints.nowMillis();
+        long smallest = state.txnSafePoint();
+        json.writeStartObject();
+        json.writeArrayFieldStart("service_gc_safe_points");
+        for (Barrier service : services) {
+            json.writeStartObject();
+            json.writeStringField("service_id", BarrierIds.display(service.id()));
+            json.writeNumberField("expired_at", service.expirySeconds());
+            GoJson.unsignedField(json, "safe_point", service.ts());
+            json.writeEndObject();
+            if (!service.expired(now) && Long.compareUnsigned(service.ts(), smallest) < 0) {
+                smallest = service.ts();
+            }
+        }
+        json.writeEndArray();
+        if (smallest != 0) {
+            GoJson.unsignedField(json, "min_service_gc_safe_point", smallest);
+        }
+        GoJson.unsignedField(json, "gc_safe_point", state.gcSafePoint());
+        json.writeEndObject();
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        return safePoints
+                .removeService(percentDecoded(variables.get(0)))
+                .thenApply(
+                        done -> Replies.message(200, "Delete service GC safepoint successfully."))
+                .exceptionally(FailureReplies::failed);
+    }
+
+    /** Decodes to bytes. ISO 8859-1 maps each byte to the character of the same number. */
+    private static Bytes percentDecoded(String segment) {
+        String latin = URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+        return Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private CompletionStage<HttpReply> keyspace(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        if (!id.matches("\\d{1,10}") || Long.parseLong(id) > GcScope.NO_KEYSPACE) {
+            return V2Api.done(V2Api.message(400, "invalid keyspace ID: " + id));
+        }
+        return safePoints
+                .state(Long.parseLong(id), false)
+                .thenApply(scoped -> V2Api.json(json -> write(json, id, scoped.state())));
+    }
+
+    private static void write(JsonGenerator json, String keyspace, GcState state)
+            throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("keyspace_id", Long.parseLong(keyspace));
+        GoJson.unsignedField(json, "safe_point", state.gcSafePoint());
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,218 @@
+package org.pdtoolkit.pdapi.http.keyspace;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.keyspace.Keyspaces;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/**
+ * Keyspaces below {@code /pd/api/v2}. Only here can they be created.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class KeyspaceEndpoints implements HttpEndpoints {
+    private static final String KEYSPACES = Router.V2_ROOT + "/keyspaces";
+    private static final String BOUND_TYPE = "region_bound_type";
+    private static final String CREATE = "CreateKeyspaceParams";
+    private static final String CREATE_BY_ID = "CreateKeyspaceByIDParams";
+    private static final String UPDATE = "UpdateConfigParams";
+
+    private final PdCluster cluster;
+    private final Keyspaces keyspaces;
+
+    public KeyspaceEndpoints(PdCluster cluster, Keyspaces keyspaces) {
+        this.cluster = cluster;
+        this.keyspaces = keyspaces;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("POST", KEYSPACES, V2Api.page(cluster, this::create))
+                .add("POST", KEYSPACES + "/id", V2Api.page(cluster, this::createWithId))
+                .add("GET", KEYSPACES, V2Api.page(cluster, this::list))
+                .add("GET", KEYSPACES + "/id/{id}", V2Api.page(cluster, this::byId))
+                .add("GET", KEYSPACES + "/{name}", V2Api.page(cluster, this::named))
+                .add("PATCH", KEYSPACES + "/{name}/config", V2Api.page(cluster, this::configure))
+                .add("PUT", KEYSPACES + "/{name}/state", V2Api.page(cluster, this::move));
+    }
+
+    private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {
+        Map<?, ?> body = V2Api.body(call, CREATE);
+        return shown(
+                keyspaces.create(
+                        OptionalLong.empty(),
+                        V2Api.text(body, "name", CREATE),
+                        settings(body, CREATE)));
+    }
+
+    private CompletionStage<HttpReply> createWithId(HttpCall call, List<String> variables) {
+        Map<?, ?> body = V2Api.body(call, CREATE_BY_ID);
+        OptionalLong id = V2Api.id(body, "id", CREATE_BY_ID);
+        if (id.isEmpty()) {
+            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "id");
+        }
+        String name = V2Api.text(body, "name", CREATE_BY_ID);
+        if (name.isEmpty()) {
+            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "name");
+        }
+        return shown(keyspaces.create(id, name, settings(body, CREATE_BY_ID)));
+    }
+
+    private static Map<String, String> settings(Map<?, ?> body, String type) {
+        Map<String, String> settings = new TreeMap<>();
+        V2Api.texts(body, "config", type)
+                .forEach((name, value) -> settings.put(name, value.orElse("")));
+        return settings;
+    }
+
+    private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
+        long from = number(call, "page_token", "ParseUint");
+        long limit = number(call, "limit", "ParseInt");
+        if (from > KeyspaceDirectory.ID_MAX) {
+            throw new Refusal(
+                    DataErrors.KEYSPACE_SCAN,
+                    Long.toString(from),
+                    Long.toString(KeyspaceDirectory.ID_MAX));
+        }
+        // One more than asked for, if there is one, begins the next page.
+        int asked = limit == 0 ? 0 : (int) Math.min(limit + 1, Integer.MAX_VALUE);
+        List<KeyspaceMeta> found = keyspaces.directory().from(from, asked);
+        boolean more = asked > 0 && found.size() == asked;
+        List<KeyspaceMeta> page = more ? found.subList(0, asked - 1) : found;
+        String next = more ? Integer.toString(found.get(asked - 1).getId()) : "";
+        return V2Api.done(
+                V2Api.json(
+                        json -> {
+                            json.writeStartObject();
+                            if (found.isEmpty()) {
+                                json.writeNullField("keyspaces");
+                            } else {
+                                json.writeArrayFieldStart("keyspaces");
+                                for (KeyspaceMeta keyspace : page) {
+                                    write(json, keyspace);
+                                }
+                                json.writeEndArray();
+                            }
+                            json.writeStringField("next_page_token", next);
+                            json.writeEndObject();
+                        }));
+    }
+
+    /**
+     * @param parser of PD, which its refusal names
+     */
+    private static long number(HttpCall call, String name, String parser) {
+        List<String> values = Query.values(call, name);
+        String text = values.isEmpty() ? "" : values.get(0);
+        if (text.isEmpty()) {
+            return 0;
+        }
+        if (parser.equals("ParseInt") && text.matches("-\\d{1,18}")) {
+            // Less than none is no limit either.
+            return 0;
+        }
+        if (!text.matches("\\d{1,10}")) {
+            throw new Refusal(DataErrors.NUMBER_NOT_READ, parser, text);
+        }
+        return Long.parseLong(text);
+    }
+
+    private static CompletionStage<HttpReply> found(Optional<KeyspaceMeta> keyspace) {
+        return V2Api.done(
+                shown(keyspace.orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND))));
+    }
+
+    private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
+        if (!variables.get(0).matches("\\d{1,18}")) {
+            return V2Api.done(V2Api.message(500, "invalid keyspace id"));
+        }
+        return found(keyspaces.directory().get(Long.parseLong(variables.get(0))));
+    }
+
+    private CompletionStage<HttpReply> named(HttpCall call, List<String> variables) {
+        Optional<KeyspaceMeta> keyspace = keyspaces.directory().named(variables.get(0));
+        if (keyspace.isPresent() && Query.values(call, "force_refresh_group_id").contains("true")) {
+            // Groups of keyspaces exist where timestamps come from a service of their own.
+            return V2Api.done(V2Api.message(500, "keyspace group manager is not initialized"));
+        }
+        return found(keyspace);
+    }
+
+    private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
+        Map<?, ?> body = V2Api.body(call, UPDATE);
+        Map<String, Optional<String>> changes = V2Api.texts(body, "config", UPDATE);
+        if (Optional.of(KeyspaceDirectory.KEYSPACE_LEVEL_GC)
+                .equals(changes.get(KeyspaceDirectory.GC_MODE))) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
+        }
+        if (changes.containsKey(BOUND_TYPE)) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
+        }
+        return shown(
+                keyspaces.configure(
+                        variables.get(0), changes, V2Api.texts(body, "preconditions", UPDATE)));
+    }
+
+    private CompletionStage<HttpReply> move(HttpCall call, List<String> variables) {
+        String wanted =
+                V2Api.text(V2Api.body(call, "UpdateStateParam"), "state", "UpdateStateParam")
+                        .toUpperCase(Locale.ROOT);
+        for (KeyspaceState state : KeyspaceState.values()) {
+            if (state != KeyspaceState.UNRECOGNIZED && state.name().equals(wanted)) {
+                return shown(keyspaces.move(variables.get(0), state));
+            }
+        }
+        return V2Api.done(HttpReply.of(400, Replies.JSON_V2, "{}"));
+    }
+
+    private static CompletionStage<HttpReply> shown(CompletableFuture<KeyspaceMeta> keyspace) {
+        return keyspace.thenApply(KeyspaceEndpoints::shown);
+    }
+
+    private static HttpReply shown(KeyspaceMeta keyspace) {
+        return V2Api.json(json -> write(json, keyspace));
+    }
+
+    private static void write(JsonGenerator json, KeyspaceMeta keyspace) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("id", Integer.toUnsignedLong(keyspace.getId()));
+        GoJson.optionalField(json, "name", keyspace.getName());
+        json.writeStringField("state", keyspace.getState().name());
+        if (keyspace.getCreatedAt() != 0) {
+            json.writeNumberField("created_at", keyspace.getCreatedAt());
+        }
+        if (keyspace.getStateChangedAt() != 0) {
+            json.writeNumberField("state_changed_at", keyspace.getStateChangedAt());
+        }
+        if (keyspace.getConfigCount() > 0) {
+            json.writeObjectFieldStart("config");
+            for (Map.Entry<String, String> setting :
+                    new TreeMap<>(keyspace.getConfigMap()).entrySet()) {
+                json.writeStringField(setting.getKey(), setting.getValue());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+}

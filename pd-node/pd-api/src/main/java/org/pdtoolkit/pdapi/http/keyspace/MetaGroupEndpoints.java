@@ -1,0 +1,109 @@
+package org.pdtoolkit.pdapi.http.keyspace;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.pdtoolkit.cluster.keyspace.MetaServiceGroups;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.wire.GroupErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * The outside services that keep metadata for keyspaces. Every answer lists all groups.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class MetaGroupEndpoints implements HttpEndpoints {
+    private static final String GROUPS = Router.V2_ROOT + "/meta-service-groups";
+    private static final String STATUS = "MetaServiceGroupStatusPatch";
+
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+
+    public MetaGroupEndpoints(PdCluster founded, PdScheduling cluster) {
+        this.founded = founded;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", GROUPS, V2Api.page(founded, (call, v) -> V2Api.done(list())))
+                .add("PATCH", GROUPS, V2Api.page(founded, this::change))
+                .add("PATCH", GROUPS + "/{id}/status", V2Api.page(founded, this::status));
+    }
+
+    private HttpReply list() {
+        List<MetaServiceGroups.Group> groups = MetaServiceGroups.of(cluster.records()).all();
+        return V2Api.json(
+                json -> {
+                    json.writeStartArray();
+                    for (MetaServiceGroups.Group group : groups) {
+                        json.writeStartObject();
+                        json.writeStringField("id", group.id());
+                        json.writeStringField("addresses", group.addresses());
+                        json.writeObjectFieldStart("status");
+                        json.writeNumberField("assignment_count", group.keyspaces());
+                        json.writeBooleanField("enabled", group.enabled());
+                        json.writeEndObject();
+                        json.writeNumberField("assigned_keyspaces", group.keyspaces());
+                        json.writeEndObject();
+                    }
+                    json.writeEndArray();
+                });
+    }
+
+    private CompletionStage<HttpReply> changed(
+            Function<MetaServiceGroups, Change.Writes> decision) {
+        return cluster.change(
+                        state ->
+                                decision.apply(MetaServiceGroups.of(cluster.records()))
+                                        .answer(null))
+                .thenApply(done -> list());
+    }
+
+    private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {
+        Map<String, Optional<String>> changes = new TreeMap<>();
+        V2Api.texts(Map.of("", V2Api.body(call, "map[string]*string")), "", "")
+                .forEach((id, addresses) -> add(changes, id.strip(), addresses.map(String::strip)));
+        return changed(groups -> groups.change(changes));
+    }
+
+    private static void add(
+            Map<String, Optional<String>> changes, String id, Optional<String> addresses) {
+        if (id.isEmpty()) {
+            throw invalid("group ID cannot be empty or whitespace-only");
+        }
+        if (changes.containsKey(id)) {
+            throw invalid("duplicate meta-service group ID after trimming");
+        }
+        // A group with such an id can still be removed.
+        if (addresses.isPresent() && id.indexOf('/') >= 0) {
+            throw invalid("group ID cannot contain '/'");
+        }
+        if (addresses.filter(String::isEmpty).isPresent()) {
+            throw invalid("group addresses cannot be empty or whitespace-only");
+        }
+        changes.put(id, addresses);
+    }
+
+    private static Refusal invalid(String text) {
+        return new Refusal(GroupErrors.META_INVALID, text);
+    }
+
+    private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
+        Map<?, ?> body = V2Api.body(call, STATUS);
+        Integer keyspaces = V2Api.value(body, "assignment_count", Integer.class, STATUS);
+        Boolean enabled = V2Api.value(body, "enabled", Boolean.class, STATUS);
+        return changed(groups -> groups.status(variables.get(0), keyspaces, enabled));
+    }
+}

@@ -1,0 +1,133 @@
+package org.pdtoolkit.pdapi.http.maintenance;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
+import org.pdtoolkit.cluster.maintenance.MaintenanceTasks.Task;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.V2Api;
+
+/**
+ * Work on the cluster that tools announce here, so that no two do theirs at the same time. Thread:
+ * any; never blocks.
+ */
+public final class MaintenanceEndpoints implements HttpEndpoints {
+    private static final String ROOT = Router.V2_ROOT + "/maintenance";
+    private static final String NONE_OF_TYPE = "No maintenance task is running for this type";
+
+    private final MaintenanceTasks tasks;
+
+    public MaintenanceEndpoints(MaintenanceTasks tasks) {
+        this.tasks = tasks;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", ROOT, page((call, variables) -> running()))
+                .add("GET", ROOT + "/{type}", page((call, variables) -> running(variables.get(0))))
+                .add("PUT", ROOT + "/{type}/{id}", page(this::start))
+                .add("DELETE", ROOT + "/{type}/{id}", page(this::end));
+    }
+
+    private static HttpEndpoint page(HttpEndpoint page) {
+        return (call, variables) -> V2Api.answer(() -> page.answer(call, variables));
+    }
+
+    private static HttpReply compact(int status, GoJson.Content content) {
+        return HttpReply.of(status, Replies.JSON_V2, GoJson.compact(content));
+    }
+
+    private CompletionStage<HttpReply> running() {
+        return tasks.running()
+                .thenApply(
+                        task ->
+                                task.map(
+                                                one ->
+                                                        compact(
+                                                                200,
+                                                                json -> {
+                                                                    json.writeStartArray();
+                                                                    write(json, one);
+                                                                    json.writeEndArray();
+                                                                }))
+                                        .orElseGet(
+                                                () ->
+                                                        V2Api.message(
+                                                                404,
+                                                                "No maintenance task is running")));
+    }
+
+    private CompletionStage<HttpReply> running(String type) {
+        return tasks.running()
+                .thenApply(
+                        task ->
+                                task.filter(one -> one.type().equals(type))
+                                        .map(one -> compact(200, json -> write(json, one)))
+                                        .orElseGet(() -> V2Api.message(404, NONE_OF_TYPE)));
+    }
+
+    private CompletionStage<HttpReply> start(HttpCall call, List<String> variables) {
+        String description = new String(call.body(), StandardCharsets.UTF_8);
+        return tasks.start(variables.get(0), variables.get(1), description)
+                .thenApply(
+                        other ->
+                                other.map(
+                                                task ->
+                                                        conflict(
+                                                                "Another maintenance task is"
+                                                                        + " already running",
+                                                                task))
+                                        .orElseGet(
+                                                () ->
+                                                        V2Api.message(
+                                                                200,
+                                                                "Maintenance task started"
+                                                                        + " successfully.")));
+    }
+
+    private CompletionStage<HttpReply> end(HttpCall call, List<String> variables) {
+        String type = variables.get(0);
+        String id = variables.get(1);
+        return tasks.end(type, id)
+                .thenApply(
+                        found -> {
+                            if (found.filter(task -> task.type().equals(type)).isEmpty()) {
+                                return V2Api.message(404, NONE_OF_TYPE);
+                            }
+                            return found.get().id().equals(id)
+                                    ? V2Api.message(200, "Maintenance task deleted successfully.")
+                                    : conflict(
+                                            "Task ID does not match the current task", found.get());
+                        });
+    }
+
+    private static HttpReply conflict(String text, Task task) {
+        return compact(
+                409,
+                json -> {
+                    json.writeStartObject();
+                    json.writeStringField("error", text);
+                    json.writeFieldName("existing_task");
+                    write(json, task);
+                    json.writeEndObject();
+                });
+    }
+
+    private static void write(JsonGenerator json, Task task) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("type", task.type());
+        json.writeStringField("id", task.id());
+        json.writeNumberField("start_timestamp", task.startSeconds());
+        json.writeStringField("description", task.description());
+        json.writeEndObject();
+    }
+}

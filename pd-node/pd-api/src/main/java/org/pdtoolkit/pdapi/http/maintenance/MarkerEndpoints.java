@@ -1,0 +1,50 @@
+package org.pdtoolkit.pdapi.http.maintenance;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.pdapi.http.PdApi;
+
+/** Marks that backup tools set and take away. Thread: any; never blocks. */
+public final class MarkerEndpoints implements HttpEndpoints {
+    private static final String TEXT = "text/plain; charset=UTF-8";
+
+    private final Markers markers;
+
+    public MarkerEndpoints(Markers markers) {
+        this.markers = markers;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        for (String name : new String[] {Markers.SNAPSHOT_RECOVERING, Markers.PITR_RESTORE_MODE}) {
+            String path = PdApi.V1 + "/admin/cluster/markers/" + name;
+            router.add("GET", path, (call, variables) -> marked(name))
+                    .add("POST", path, (call, variables) -> done(markers.mark(name)))
+                    .add("DELETE", path, (call, variables) -> done(markers.unmark(name)));
+        }
+    }
+
+    private CompletionStage<HttpReply> marked(String name) {
+        return markers.marked(name)
+                .thenApply(
+                        marked ->
+                                Replies.json(
+                                        json -> {
+                                            json.writeStartObject();
+                                            json.writeBooleanField("marked", marked);
+                                            json.writeEndObject();
+                                        }))
+                .exceptionally(FailureReplies::failed);
+    }
+
+    private static CompletionStage<HttpReply> done(CompletableFuture<Void> change) {
+        return change.thenApply(done -> HttpReply.of(200, TEXT, ""))
+                .exceptionally(FailureReplies::failed);
+    }
+}

@@ -1,0 +1,72 @@
+package org.pdtoolkit.pdapi.http.member;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.errors.FailureReplies;
+import org.pdtoolkit.pdapi.http.PdApi;
+import org.pdtoolkit.placement.PdDatacentres;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ErrorCatalogue;
+
+/** Moves the allocators of datacentres. Source: PD 6.5, {@code server/api/tso.go}. */
+public final class AllocatorEndpoints implements HttpEndpoints {
+    private final PdDatacentres datacentres;
+
+    public AllocatorEndpoints(PdDatacentres datacentres) {
+        this.datacentres = datacentres;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("POST", PdApi.V1 + "/tso/allocator/transfer/{name}", this::transfer);
+    }
+
+    private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
+        if (!datacentres.localTimestamps()) {
+            // The words of versions of PD that no longer have local timestamps.
+            return done(Replies.message(200, "The transfer command is deprecated."));
+        }
+        String name = Query.first(call, "dcLocation");
+        if (name.isEmpty()) {
+            return done(Replies.message(400, "dcLocation is undefined"));
+        }
+        String member = variables.get(0);
+        return datacentres
+                .transferAllocator(name, member)
+                .handle(
+                        (ordered, failure) ->
+                                failure == null
+                                        ? Replies.message(200, "The transfer command is submitted.")
+                                        : refusal(failure, name, member));
+    }
+
+    private static HttpReply refusal(Throwable failure, String name, String member) {
+        if (KvException.unwrapped(failure) instanceof PlacementException refused) {
+            switch (refused.error()) {
+                case MEMBER_NOT_FOUND -> {
+                    return Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, member);
+                }
+                case DATACENTRE_NOT_FOUND -> {
+                    return Replies.message(
+                            500, "dc-location " + name + " haven't been discovered yet");
+                }
+                default -> {
+                    // As everywhere.
+                }
+            }
+        }
+        return FailureReplies.failed(failure);
+    }
+
+    private static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+}

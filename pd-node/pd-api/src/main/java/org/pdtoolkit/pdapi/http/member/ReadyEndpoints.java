@@ -1,0 +1,157 @@
+package org.pdtoolkit.pdapi.http.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.pdtoolkit.net.observe.HealthChecks;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+
+/**
+ * Whether this member lives and whether it could lead, for those who start and stop members one
+ * after the other. Thread: any; never blocks.
+ *
+ * <p>Source: {@code server/apiv2/handlers/ready.go} of PD.
+ */
+public final class ReadyEndpoints implements HttpEndpoints {
+    private static final String PROMOTION = "leader-promotion";
+
+    /** By name, the order in which they are listed. */
+    private static final List<Probe> CHECKS =
+            List.of(
+                    new Probe("etcd-data-corruption", HealthChecks.Check.DATA_CORRUPTION),
+                    new Probe("etcd-linearizable-read", HealthChecks.Check.LINEARIZABLE_READ),
+                    new Probe("etcd-non-learner", HealthChecks.Check.NON_LEARNER),
+                    new Probe("etcd-serializable-read", HealthChecks.Check.SERIALIZABLE_READ),
+                    new Probe(PROMOTION, null));
+
+    /**
+     * One check.
+     *
+     * @param health null for the one that looks at the regions
+     */
+    private record Probe(String name, HealthChecks.Check health) {
+        String line(Optional<String> failure) {
+            return failure.map(reason -> "[-]" + name + " failed: " + reason + "\n")
+                    .orElse("[+]" + name + " ok\n");
+        }
+
+        /** What PD says before the reason. */
+        String lead() {
+            return name.endsWith("-read") ? name.replace('-', ' ') + " failed: " : "";
+        }
+    }
+
+    /**
+     * What a member knows of the cluster.
+     *
+     * @param regionsLoaded whether it knows regions, which a leader has to
+     */
+    public record Knowledge(boolean bootstrapped, boolean regionsLoaded) {
+        boolean ready() {
+            return !bootstrapped || regionsLoaded;
+        }
+    }
+
+    private final HealthChecks checks;
+    private final Supplier<CompletionStage<Knowledge>> knowledge;
+
+    public ReadyEndpoints(HealthChecks checks, Supplier<CompletionStage<Knowledge>> knowledge) {
+        this.checks = checks;
+        this.knowledge = knowledge;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", Router.V2_ROOT + "/ready", this::ready);
+        add(router, "/livez", List.of(CHECKS.get(3)));
+        add(router, "/readyz", CHECKS);
+    }
+
+    private void add(Router router, String path, List<Probe> probes) {
+        router.add("GET", Router.V2_ROOT + path, (call, variables) -> check(call, probes));
+        for (Probe probe : probes) {
+            router.add(
+                    "GET",
+                    Router.V2_ROOT + path + "/" + probe.name(),
+                    (call, variables) -> check(call, List.of(probe)));
+        }
+    }
+
+    private CompletionStage<Optional<String>> failure(Probe probe) {
+        return probe.health() == null
+                ? knowledge
+                        .get()
+                        .thenApply(
+                                known ->
+                                        known.ready()
+                                                ? Optional.empty()
+                                                : Optional.of("regions not loaded"))
+                : checks.failureOf(probe.health())
+                        .thenApply(failure -> failure.map(reason -> probe.lead() + reason));
+    }
+
+    /** Lists what failed, and with {@code ?verbose} what did not. */
+    private CompletionStage<HttpReply> check(HttpCall call, List<Probe> probes) {
+        List<String> excluded = Query.values(call, "exclude");
+        boolean verbose = Query.has(call, "verbose");
+        CompletionStage<List<String>> lines = CompletableFuture.completedFuture(new ArrayList<>());
+        for (Probe probe : probes) {
+            if (probes.size() == 1 || !excluded.contains(probe.name())) {
+                lines =
+                        lines.thenCombine(
+                                failure(probe),
+                                (before, failure) -> {
+                                    before.add(probe.line(failure));
+                                    return before;
+                                });
+            }
+        }
+        return lines.thenApply(
+                all -> {
+                    String text = String.join("", all);
+                    return text.contains("[-]")
+                            ? HttpReply.of(503, Replies.TEXT, text)
+                            : HttpReply.of(200, Replies.TEXT, (verbose ? text : "") + "ok\n");
+                });
+    }
+
+    /**
+     * Responds with 200 if the regions are loaded and a quorum confirms a read. PD does not check
+     * the quorum here, because it serves no request before it has had one.
+     */
+    private CompletionStage<HttpReply> ready(HttpCall call, List<String> variables) {
+        return knowledge
+                .get()
+                .thenCombine(
+                        checks.quorumFailure(),
+                        (known, noQuorum) -> {
+                            int status = known.ready() && noQuorum.isEmpty() ? 200 : 500;
+                            if (!Query.has(call, "verbose")) {
+                                return HttpReply.empty(status);
+                            }
+                            return HttpReply.of(
+                                    status,
+                                    Replies.JSON_V2,
+                                    GoJson.indentedWide(
+                                            json -> {
+                                                json.writeStartObject();
+                                                json.writeBooleanField(
+                                                        "region_loaded",
+                                                        known.bootstrapped()
+                                                                && known.regionsLoaded());
+                                                json.writeBooleanField(
+                                                        "is_bootstrapped", known.bootstrapped());
+                                                json.writeEndObject();
+                                            }));
+                        });
+    }
+}

@@ -1,0 +1,94 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.PdCluster;
+
+/** Regions that were hot at some time. The question stands in the body of a GET. */
+public final class HotHistoryEndpoints implements HttpEndpoints {
+    private static final String REQUEST = "HistoryHotRegionsRequest";
+    private static final String FLAG = "[]bool";
+
+    private final PdCluster cluster;
+    private final HotHistory history;
+
+    public HotHistoryEndpoints(PdCluster cluster, HotHistory history) {
+        this.cluster = cluster;
+        this.history = history;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, cluster).always("GET", "/hotspot/regions/history", this::find);
+    }
+
+    private CompletionStage<HttpReply> find(HttpCall call, List<String> variables) {
+        Map<String, Object> body;
+        Predicate<Map<?, ?>> wanted;
+        try {
+            body = JsonBody.object(JsonBody.value(call), "Go value of type server." + REQUEST);
+            time(body, "start_time");
+            time(body, "end_time");
+            // Of these two, none means none; of the others, all.
+            wanted =
+                    one(body, "is_leaders", "is_leader", FLAG, false)
+                            .and(one(body, "is_learners", "is_learner", FLAG, false))
+                            .and(one(body, "region_ids", "region_id", "[]uint64", true))
+                            .and(one(body, "store_ids", "store_id", "[]uint64", true))
+                            .and(one(body, "peer_ids", "peer_id", "[]uint64", true))
+                            .and(one(body, "hot_region_type", "hot_region_type", "[]string", true));
+        } catch (BadBody e) {
+            return V2Api.done(Replies.message(400, e.getMessage()));
+        }
+        return history.find(time(body, "start_time"), time(body, "end_time"), wanted)
+                .thenApply(
+                        found -> {
+                            Map<String, Object> json = new LinkedHashMap<>();
+                            json.put("history_hot_region", found.isEmpty() ? null : found);
+                            return Replies.tree(200, json);
+                        });
+    }
+
+    private static long time(Map<String, Object> body, String name) {
+        Object value = body.get(name);
+        if (value == null || value instanceof Long) {
+            return value == null ? 0 : (Long) value;
+        }
+        throw unfit(value, name, "int64");
+    }
+
+    private static BadBody unfit(Object value, String name, String type) {
+        return JsonBody.unfit(
+                value, "Go struct field " + REQUEST + "." + name + " of type " + type);
+    }
+
+    /**
+     * @param list of the values that a field may have
+     * @param type for the text of a refusal
+     * @param noneIsAll what an empty list stands for
+     */
+    private static Predicate<Map<?, ?>> one(
+            Map<String, Object> body, String list, String field, String type, boolean noneIsAll) {
+        Object given = body.get(list);
+        if (given != null && !(given instanceof List<?>)) {
+            throw unfit(given, list, type);
+        }
+        Set<Object> values = given == null ? Set.of() : new HashSet<>((List<?>) given);
+        return line -> values.isEmpty() ? noneIsAll : values.contains(line.get(field));
+    }
+}

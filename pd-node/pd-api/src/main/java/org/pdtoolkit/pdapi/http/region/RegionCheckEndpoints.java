@@ -1,0 +1,86 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.RegionSurvey;
+import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+
+/** Regions with something about them: too few peers, a peer that is down, an unusual size. */
+public final class RegionCheckEndpoints implements HttpEndpoints {
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final BackgroundPool readers;
+
+    /**
+     * @param readers look at all regions
+     */
+    public RegionCheckEndpoints(PdCluster founded, PdScheduling cluster, BackgroundPool readers) {
+        this.founded = founded;
+        this.cluster = cluster;
+        this.readers = readers;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        ClusterRoutes routes = new ClusterRoutes(router, founded);
+        for (Condition condition : Condition.values()) {
+            routes.add(
+                    "GET",
+                    "/regions/check/" + condition.text(),
+                    (call, variables) -> found(condition));
+        }
+        routes.add("GET", "/regions/replicated", this::replicated);
+    }
+
+    private CompletionStage<HttpReply> found(Condition condition) {
+        return cluster.ask(state -> RegionSurvey.of(state.cluster()))
+                .thenCompose(
+                        survey ->
+                                readers.submit(
+                                        () ->
+                                                RegionList.reply(
+                                                        survey.regions(condition),
+                                                        readers.executor())));
+    }
+
+    /** Both keys have to be there; else PD has no such page. */
+    private CompletionStage<HttpReply> replicated(HttpCall call, List<String> variables) {
+        if (!Query.has(call, "startKey") || !Query.has(call, "endKey")) {
+            return CompletableFuture.completedFuture(Replies.notFound());
+        }
+        KeySpan span =
+                new KeySpan(
+                        RegionEndpoints.hex(Query.first(call, "startKey")),
+                        RegionEndpoints.hex(Query.first(call, "endKey")));
+        return cluster.ask(state -> Replies.message(200, replicated(state, span)));
+    }
+
+    private static String replicated(Scheduling state, KeySpan span) {
+        List<Region> lacking = new ArrayList<>();
+        for (Region region : state.cluster().regions().scan(span, 0)) {
+            if (!Replicas.fullyReplicated(state.cluster(), region)) {
+                lacking.add(region);
+            }
+        }
+        boolean waits =
+                lacking.stream()
+                        .anyMatch(region -> state.patrol().check().waitsForStores(region.id()));
+        return lacking.isEmpty() ? "REPLICATED" : waits ? "PENDING" : "INPROGRESS";
+    }
+}

@@ -1,0 +1,315 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HexText;
+import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.RawQuery;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/**
+ * Regions by id, key and store, the largest of them, and their sizes. All answers come from the
+ * regions of one moment; what looks at every region runs in the background.
+ */
+public final class RegionEndpoints implements HttpEndpoints {
+    private static final int LIMIT = 16;
+    private static final int LIMIT_MAX = 10_240;
+    private static final long KEYS_BOUND_MIN = 1_000;
+
+    private final BooleanSupplier known;
+    private final PdScheduling cluster;
+    private final KeyspaceDirectory keyspaces;
+    private final BackgroundPool readers;
+
+    /**
+     * @param known whether this member knows all regions: a follower may
+     * @param readers for what takes long
+     */
+    public RegionEndpoints(
+            BooleanSupplier known,
+            PdScheduling cluster,
+            KeyspaceDirectory keyspaces,
+            BackgroundPool readers) {
+        this.known = known;
+        this.cluster = cluster;
+        this.keyspaces = keyspaces;
+        this.readers = readers;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        ClusterRoutes routes = new ClusterRoutes(router, known);
+        routes.add("GET", "/region/id/{id}", this::byId)
+                .add("GET", "/region/key/{%key}", this::byKey)
+                .add("GET", "/regions", (call, v) -> done(all()))
+                .add("GET", "/regions/key", this::scan)
+                .add("GET", "/regions/count", this::count)
+                .add("GET", "/regions/store/{id}", this::ofStore)
+                .add("GET", "/regions/keyspace/id/{id}", this::ofKeyspace)
+                .add("GET", "/regions/sibling/{id}", this::siblings)
+                .add("GET", "/regions/range-holes", this::holes)
+                .add("GET", "/regions/check/hist-size", histogram(1, r -> r.flow().sizeMib()))
+                .add(
+                        "GET",
+                        "/regions/check/hist-keys",
+                        histogram(KEYS_BOUND_MIN, RegionEndpoints::keys));
+        Map<String, ToLongFunction<Region>> measures = new LinkedHashMap<>();
+        measures.put("writeflow", region -> region.flow().writtenBytes());
+        measures.put("writequery", region -> region.flow().writtenQueries());
+        measures.put("readflow", region -> region.flow().readBytes());
+        measures.put("readquery", RegionEndpoints::readQueries);
+        measures.put("confver", region -> region.epoch().confVer());
+        measures.put("version", region -> region.epoch().version());
+        measures.put("size", region -> region.flow().sizeMib());
+        measures.put("keys", RegionEndpoints::keys);
+        measures.put("cpu", region -> region.flow().cpuMillis());
+        measures.forEach(
+                (name, measure) -> routes.add("GET", "/regions/" + name, largest(measure)));
+    }
+
+    private static long readQueries(Region region) {
+        return region.flow().queries() - region.flow().writtenQueries();
+    }
+
+    private static long keys(Region region) {
+        return region.flow().keys();
+    }
+
+    private static CompletionStage<HttpReply> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+
+    private HttpReply all() {
+        return RegionList.all(cluster.regions(), readers.executor());
+    }
+
+    private HttpReply listed(List<Region> regions) {
+        return RegionList.reply(regions, readers.executor());
+    }
+
+    private static HttpReply one(Region region) {
+        return HttpReply.of(
+                200,
+                "application/octet-stream",
+                GoJson.compact(json -> RegionJson.write(json, region)));
+    }
+
+    private static Region found(Region region, Object asked) {
+        if (region == null) {
+            throw new Refusal(RequestErrors.REGION_NOT_THERE, asked);
+        }
+        return region;
+    }
+
+    private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
+        long id = GoNumbers.id(variables.get(0));
+        if (id == 0) {
+            // PD answers with an error object that renders empty.
+            return done(Replies.tree(400, Map.of()));
+        }
+        return done(one(found(cluster.regions().get(id), Long.toUnsignedString(id))));
+    }
+
+    private CompletionStage<HttpReply> byKey(HttpCall call, List<String> variables) {
+        Bytes key = key(call, RawQuery.bytes(last(call.rawPath())));
+        // The text has a slip in PD: a place for the key that nothing is put into.
+        return done(one(found(cluster.regions().at(key), "%v")));
+    }
+
+    private static String last(String rawPath) {
+        return rawPath.substring(rawPath.lastIndexOf('/') + 1);
+    }
+
+    /** Keys are raw bytes, or their hexadecimal text with {@code format=hex}. */
+    private static Bytes key(HttpCall call, Bytes sent) {
+        if (!Query.first(call, "format").equals("hex")) {
+            return sent;
+        }
+        return hex(sent.toUtf8());
+    }
+
+    static Bytes hex(String text) {
+        try {
+            return Bytes.wrap(HexFormat.of().parseHex(text));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(RequestErrors.BAD_HEX, HexText.problem(text));
+        }
+    }
+
+    /** Standard 16, at most 10,240; 0 or less stands for all. */
+    static int limit(HttpCall call, int standard) {
+        String text = Query.first(call, "limit");
+        return text.isEmpty() ? standard : (int) Math.min(GoNumbers.whole(text), LIMIT_MAX);
+    }
+
+    private CompletionStage<HttpReply> scan(HttpCall call, List<String> variables) {
+        KeySpan span =
+                new KeySpan(
+                        key(call, RawQuery.first(call, "key")),
+                        key(call, RawQuery.first(call, "end_key")));
+        return done(listed(cluster.regions().scan(span, limit(call, LIMIT))));
+    }
+
+    private CompletionStage<HttpReply> count(HttpCall call, List<String> variables) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("count", (long) cluster.regions().size());
+        json.put("regions", null);
+        return done(Replies.tree(200, json));
+    }
+
+    private CompletionStage<HttpReply> ofStore(HttpCall call, List<String> variables) {
+        long store = GoNumbers.whole(variables.get(0));
+        String part = Query.first(call, "type");
+        Predicate<Region> wanted =
+                switch (part) {
+                    case "", "all" -> null;
+                    case "leader" -> region -> leads(region, store);
+                    case "learner" ->
+                            region ->
+                                    region.peerOn(store) != null
+                                            && region.peerOn(store).isLearner();
+                    case "pending" -> region -> isPending(region, store);
+                    case "witness" ->
+                            region ->
+                                    region.peerOn(store) != null && region.peerOn(store).witness();
+                    default -> throw new Refusal(RequestErrors.REGION_PART, part);
+                };
+        RegionReads regions = cluster.regions();
+        return readers.submit(
+                () -> listed(wanted == null ? allOf(regions, store) : matching(regions, wanted)));
+    }
+
+    /** Those that the store leads, those that it follows, and its learners, each by key. */
+    private static List<Region> allOf(RegionReads regions, long store) {
+        List<Region> found = matching(regions, region -> region.peerOn(store) != null);
+        return found.stream().sorted(Comparator.comparingInt(r -> part(r, store))).toList();
+    }
+
+    private static int part(Region region, long store) {
+        return leads(region, store) ? 0 : region.peerOn(store).isLearner() ? 2 : 1;
+    }
+
+    /** Keys of raw clients first, then those of transactions. */
+    private CompletionStage<HttpReply> ofKeyspace(HttpCall call, List<String> variables) {
+        long id = GoNumbers.id(variables.get(0));
+        if (keyspaces.get(id).isEmpty()) {
+            throw new Refusal(RequestErrors.KEYSPACE_NOT_THERE);
+        }
+        int limit = limit(call, LIMIT);
+        RegionReads regions = cluster.regions();
+        List<Region> found = new ArrayList<>();
+        for (KeySpan span : KeyspaceDirectory.spans(id)) {
+            if (limit <= 0 || found.size() < limit) {
+                found.addAll(regions.scan(span, limit <= 0 ? 0 : limit - found.size()));
+            }
+        }
+        return done(listed(found));
+    }
+
+    private static boolean leads(Region region, long store) {
+        return region.leader() != null && region.leader().storeId() == store;
+    }
+
+    private static boolean isPending(Region region, long store) {
+        Peer peer = region.peerOn(store);
+        return peer != null && region.isPending(peer.id());
+    }
+
+    /** In the order of their keys. */
+    static List<Region> matching(RegionReads regions, Predicate<Region> wanted) {
+        TreeMap<Bytes, Region> found = new TreeMap<>();
+        regions.each(
+                region -> {
+                    if (wanted.test(region)) {
+                        found.put(region.startKey(), region);
+                    }
+                });
+        return List.copyOf(found.values());
+    }
+
+    private CompletionStage<HttpReply> siblings(HttpCall call, List<String> variables) {
+        long id = GoNumbers.whole(variables.get(0));
+        RegionReads regions = cluster.regions();
+        Region region = found(regions.get(id), Long.toUnsignedString(id));
+        return done(listed(Arrays.asList(regions.previous(region), regions.next(region))));
+    }
+
+    private CompletionStage<HttpReply> holes(HttpCall call, List<String> variables) {
+        return done(
+                Replies.tree(
+                        200,
+                        cluster.regions().holes().stream()
+                                .map(
+                                        span ->
+                                                List.of(
+                                                        RegionJson.key(span.start()),
+                                                        RegionJson.key(span.end())))
+                                .toList()));
+    }
+
+    private HttpEndpoint largest(ToLongFunction<Region> measure) {
+        return (call, variables) -> {
+            int limit = limit(call, LIMIT);
+            RegionReads regions = cluster.regions();
+            return readers.submit(
+                    () -> listed(limit <= 0 ? List.of() : regions.largest(measure, limit)));
+        };
+    }
+
+    /**
+     * @param boundMin the smallest width of a column
+     */
+    private HttpEndpoint histogram(long boundMin, ToLongFunction<Region> measure) {
+        return (call, variables) -> {
+            String text = Query.first(call, "bound");
+            long bound = text.isEmpty() ? boundMin : Math.max(boundMin, GoNumbers.whole(text));
+            RegionReads regions = cluster.regions();
+            return readers.submit(() -> Replies.tree(200, columns(regions, measure, bound)));
+        };
+    }
+
+    private static List<Object> columns(
+            RegionReads regions, ToLongFunction<Region> measure, long bound) {
+        TreeMap<Long, Long> counts = new TreeMap<>();
+        regions.each(region -> counts.merge(measure.applyAsLong(region) / bound, 1L, Long::sum));
+        return counts.entrySet().stream()
+                .map(
+                        column -> {
+                            Map<String, Object> json = new LinkedHashMap<>();
+                            json.put("start", column.getKey() * bound);
+                            json.put("end", (column.getKey() + 1) * bound - 1);
+                            json.put("count", column.getValue());
+                            return (Object) json;
+                        })
+                .toList();
+    }
+}

@@ -1,0 +1,158 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.net.port.HttpField;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
+
+/**
+ * The body of a list of regions, written a piece at a time as the client takes it: of a million
+ * regions it is half a gigabyte.
+ */
+final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
+    /** About a hundred KiB. */
+    private static final int PIECE = 256;
+
+    private static final List<HttpField> FIELDS =
+            List.of(new HttpField("Content-Type", "application/octet-stream"));
+
+    private final int count;
+    private final Iterator<Region> regions;
+
+    private final Executor writers;
+
+    private RegionList(int count, Iterator<Region> regions, Executor writers) {
+        this.count = count;
+        this.regions = regions;
+        this.writers = writers;
+    }
+
+    /**
+     * @param regions null stands for one without anything
+     * @param writers write the pieces
+     */
+    static HttpReply reply(List<Region> regions, Executor writers) {
+        return reply(regions.size(), regions.iterator(), writers);
+    }
+
+    /** All regions, in the order of their keys. */
+    static HttpReply all(RegionReads regions, Executor writers) {
+        return reply(regions.size(), new Walk(regions), writers);
+    }
+
+    private static HttpReply reply(int count, Iterator<Region> regions, Executor writers) {
+        return HttpReply.streamed(200, FIELDS, new RegionList(count, regions, writers));
+    }
+
+    /** Goes through regions of one moment without a list of them all. */
+    private static final class Walk implements Iterator<Region> {
+        private final RegionReads regions;
+        private Iterator<Region> some;
+        private Bytes reached = Bytes.EMPTY;
+        private boolean atEnd;
+
+        Walk(RegionReads regions) {
+            this.regions = regions;
+            next(KeySpan.ALL);
+        }
+
+        private void next(KeySpan span) {
+            List<Region> found = regions.scan(span, PIECE);
+            some = found.iterator();
+            reached = found.isEmpty() ? Bytes.EMPTY : found.get(found.size() - 1).endKey();
+            atEnd = reached.isEmpty();
+        }
+
+        @Override
+        public boolean hasNext() {
+            if (!some.hasNext() && !atEnd) {
+                next(new KeySpan(reached, Bytes.EMPTY));
+            }
+            return some.hasNext();
+        }
+
+        @Override
+        public Region next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            return some.next();
+        }
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super List<ByteBuffer>> client) {
+        client.onSubscribe(new Writing(client));
+    }
+
+    /**
+     * The port asks for one piece at a time, and for the next one when it has that. So only one
+     * thread is here at any time.
+     */
+    private final class Writing implements Flow.Subscription {
+        private final Flow.Subscriber<? super List<ByteBuffer>> client;
+        private boolean begun;
+        private volatile boolean cancelled;
+
+        Writing(Flow.Subscriber<? super List<ByteBuffer>> client) {
+            this.client = client;
+        }
+
+        @Override
+        public void request(long n) {
+            try {
+                writers.execute(this::write);
+            } catch (RejectedExecutionException e) {
+                client.onError(e);
+            }
+        }
+
+        private void write() {
+            if (cancelled) {
+                return;
+            }
+            String head = begun ? "" : "{\"count\":" + count + ",\"regions\":[";
+            byte[] piece = piece(begun);
+            begun = true;
+            boolean last = !regions.hasNext();
+            // What was asked for beyond the end is nothing.
+            cancelled = last;
+            client.onNext(List.of(buffer(head), ByteBuffer.wrap(piece), buffer(last ? "]}" : "")));
+            if (last) {
+                client.onComplete();
+            }
+        }
+
+        private byte[] piece(boolean further) {
+            return GoJson.compact(
+                    json -> {
+                        for (int i = 0; i < PIECE && regions.hasNext(); i++) {
+                            if (further || i > 0) {
+                                json.writeRaw(',');
+                            }
+                            RegionJson.write(json, regions.next());
+                        }
+                    });
+        }
+
+        @Override
+        public void cancel() {
+            cancelled = true;
+        }
+    }
+
+    private static ByteBuffer buffer(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

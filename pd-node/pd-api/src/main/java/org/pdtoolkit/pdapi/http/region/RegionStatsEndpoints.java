@@ -1,0 +1,60 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.RawQuery;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.RegionReads;
+
+/** How much data a key range has, and how much of it each store. TiDB shows tables with it. */
+public final class RegionStatsEndpoints implements HttpEndpoints {
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final BackgroundPool readers;
+
+    /**
+     * @param readers add the regions up
+     */
+    public RegionStatsEndpoints(PdCluster founded, PdScheduling cluster, BackgroundPool readers) {
+        this.founded = founded;
+        this.cluster = cluster;
+        this.readers = readers;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded).add("GET", "/stats/region", this::stats);
+    }
+
+    private CompletionStage<HttpReply> stats(HttpCall call, List<String> variables) {
+        KeySpan span =
+                new KeySpan(RawQuery.first(call, "start_key"), RawQuery.first(call, "end_key"));
+        RegionReads regions = cluster.regions();
+        if (Query.has(call, "count")) {
+            return V2Api.done(Replies.tree(200, RegionSums.ofCount(regions.count(span))));
+        }
+        if (!Query.has(call, "use_hot")) {
+            return summed(regions, span, null);
+        }
+        String engine = Query.first(call, "engine");
+        return cluster.ask(state -> RegionSums.Heat.of(state, engine))
+                .thenCompose(heat -> summed(regions, span, heat));
+    }
+
+    private CompletableFuture<HttpReply> summed(
+            RegionReads regions, KeySpan span, RegionSums.Heat heat) {
+        return readers.submit(() -> Replies.tree(200, RegionSums.of(regions.scan(span, 0), heat)));
+    }
+}

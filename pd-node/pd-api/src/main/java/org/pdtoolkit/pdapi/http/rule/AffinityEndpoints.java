@@ -1,0 +1,299 @@
+package org.pdtoolkit.pdapi.http.rule;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.rule.AffinityRecords;
+import org.pdtoolkit.cluster.rule.AffinityRequests;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.AffinityGroups;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.GroupErrors;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * Groups of regions that lie together: TiDB makes one for a table that asks for it.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class AffinityEndpoints implements HttpEndpoints {
+    private static final Map<String, String> RANGES =
+            Map.of("ranges", "[]handlers.AffinityKeyRange");
+    private static final String GROUPS = Router.V2_ROOT + "/affinity-groups";
+    private static final String LIST = "affinity_groups";
+
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final AffinityRequests requests;
+
+    public AffinityEndpoints(PdCluster founded, PdScheduling cluster, AffinityRequests requests) {
+        this.founded = founded;
+        this.cluster = cluster;
+        this.requests = requests;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        router.add("GET", GROUPS, V2Api.page(founded, this::some))
+                .add("POST", GROUPS, V2Api.page(founded, this::createOrDelete))
+                .add("PATCH", GROUPS, V2Api.page(founded, this::change))
+                .add("GET", GROUPS + "/{id}", V2Api.page(founded, this::one))
+                .add("PUT", GROUPS + "/{id}", V2Api.page(founded, this::place))
+                .add("DELETE", GROUPS + "/{id}", V2Api.page(founded, this::delete));
+    }
+
+    private static HttpReply tree(Object shown) {
+        return V2Api.json(json -> GoJson.value(json, shown));
+    }
+
+    private static Map<String, Object> json(AffinityGroups.View view) {
+        Map<String, Object> json = AffinityRecords.toJson(view.group());
+        json.put("phase", phase(view));
+        json.put("range_count", (long) view.ranges());
+        json.put("region_count", (long) view.regions());
+        json.put("affinity_region_count", (long) view.fitting());
+        return json;
+    }
+
+    private static String phase(AffinityGroups.View view) {
+        if (view.ranges() == 0 || !view.followed()) {
+            return "pending";
+        }
+        return view.fitting() > 0 && view.fitting() == view.regions() ? "stable" : "preparing";
+    }
+
+    /** Those of the ids that there are. */
+    private CompletionStage<HttpReply> shown(Iterable<String> ids) {
+        return cluster.ask(
+                        state -> {
+                            Map<String, Object> groups = new TreeMap<>();
+                            for (String id : ids) {
+                                AffinityGroups.View view = state.cluster().affinity().get(id);
+                                if (view != null) {
+                                    groups.put(id, json(view));
+                                }
+                            }
+                            return Map.of(LIST, groups);
+                        })
+                .thenApply(AffinityEndpoints::tree);
+    }
+
+    private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
+        if (!Query.has(call, "ids")) {
+            return cluster.ask(
+                            state ->
+                                    state.cluster().affinity().all().stream()
+                                            .map(view -> view.group().id())
+                                            .toList())
+                    .thenCompose(this::shown);
+        }
+        List<String> ids =
+                Query.values(call, "ids").stream()
+                        .map(String::strip)
+                        .filter(id -> !id.isEmpty())
+                        .toList();
+        ids.forEach(AffinityRequests::checkId);
+        return shown(ids);
+    }
+
+    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        AffinityRequests.checkId(id);
+        return cluster.ask(state -> state.cluster().affinity().get(id))
+                .thenApply(
+                        view -> {
+                            if (view == null) {
+                                throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
+                            }
+                            return tree(json(view));
+                        });
+    }
+
+    private <T> CompletionStage<T> changed(Function<Scheduling, Change<T>> decision) {
+        return cluster.change(decision);
+    }
+
+    private CompletionStage<HttpReply> createOrDelete(HttpCall call, List<String> variables) {
+        return Query.has(call, "delete") ? deleteMany(call) : create(call);
+    }
+
+    private CompletionStage<HttpReply> create(HttpCall call) {
+        Map<?, ?> body =
+                body(
+                        call,
+                        "CreateAffinityGroupsRequest",
+                        Map.of(LIST, "map[string]handlers.CreateAffinityGroupInput"));
+        Map<String, List<KeySpan>> groups = new LinkedHashMap<>();
+        if (body.get(LIST) instanceof Map<?, ?> wanted) {
+            wanted.forEach(
+                    (id, group) ->
+                            groups.put(
+                                    (String) id,
+                                    spans(
+                                            typed(
+                                                    group,
+                                                    "CreateAffinityGroupInput",
+                                                    LIST + ".",
+                                                    RANGES))));
+        }
+        if (groups.isEmpty()) {
+            throw new Refusal(GroupErrors.AFFINITY_CONTENT, "no affinity groups provided");
+        }
+        boolean addMissing = flag(call, "skip_exist_check");
+        return changed(state -> requests.create(state, groups, addMissing))
+                .thenCompose(done -> shown(groups.keySet()));
+    }
+
+    private static Map<?, ?> body(HttpCall call, String struct, Map<String, String> types) {
+        return typed(V2Api.body(call, struct), struct, "", types);
+    }
+
+    /** See {@link RuleBodies#typed}; refused as this API does it. */
+    private static Map<?, ?> typed(
+            Object value, String struct, String inside, Map<String, String> types) {
+        try {
+            return RuleBodies.typed(value, "handlers." + struct, inside, types);
+        } catch (BadBody e) {
+            throw V2Api.unread(e.getMessage());
+        }
+    }
+
+    private static boolean flag(HttpCall call, String name) {
+        return Query.has(call, name) && GoNumbers.flag(Query.first(call, name));
+    }
+
+    private static List<KeySpan> spans(Object group) {
+        List<KeySpan> spans = new ArrayList<>();
+        if (group instanceof Map<?, ?> fields && fields.get("ranges") instanceof List<?> ranges) {
+            for (Object range : ranges) {
+                Map<?, ?> keys = typed(range, "AffinityKeyRange", "ranges.", Map.of());
+                spans.add(new KeySpan(key(keys, "start_key"), key(keys, "end_key")));
+            }
+        }
+        return spans;
+    }
+
+    private static Bytes key(Map<?, ?> keys, String name) {
+        String text = V2Api.text(keys, name, "AffinityKeyRange");
+        try {
+            return Bytes.wrap(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw V2Api.unread("illegal base64 data at input byte " + bad(text));
+        }
+    }
+
+    /** Where Go's decoder gives up: at the first foreign sign, or at the end of what is left. */
+    private static int bad(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char sign = text.charAt(i);
+            boolean fits =
+                    sign < 128 && (Character.isLetterOrDigit(sign) || "+/".indexOf(sign) >= 0);
+            if (!fits) {
+                return i;
+            }
+        }
+        return text.length() / 4 * 4;
+    }
+
+    private CompletionStage<HttpReply> deleteMany(HttpCall call) {
+        Map<?, ?> body =
+                body(
+                        call,
+                        "BatchDeleteAffinityGroupsRequest",
+                        Map.of("ids", "[]string", "force", "bool"));
+        List<String> ids = new ArrayList<>();
+        if (body.get("ids") instanceof List<?> wanted) {
+            wanted.forEach(id -> ids.add(String.valueOf(id)));
+        }
+        if (ids.isEmpty()) {
+            throw new Refusal(GroupErrors.AFFINITY_EMPTY, "no group ids provided");
+        }
+        boolean force = Boolean.TRUE.equals(body.get("force"));
+        return changed(state -> requests.delete(state, ids, force))
+                .thenApply(done -> tree(Map.of("deleted", ids)));
+    }
+
+    private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {
+        String changes = "[]handlers.GroupRangesModification";
+        Map<?, ?> body =
+                body(
+                        call,
+                        "BatchModifyAffinityGroupsRequest",
+                        Map.of("add", changes, "remove", changes));
+        Map<String, List<KeySpan>> add = modifications(body.get("add"));
+        Map<String, List<KeySpan>> remove = modifications(body.get("remove"));
+        if (add.isEmpty() && remove.isEmpty()) {
+            throw new Refusal(GroupErrors.AFFINITY_EMPTY, "no add or remove operations provided");
+        }
+        for (String id : remove.keySet()) {
+            if (add.containsKey(id)) {
+                throw new Refusal(GroupErrors.AFFINITY_BOTH, id);
+            }
+        }
+        List<String> all = new ArrayList<>(add.keySet());
+        all.addAll(remove.keySet());
+        return changed(state -> requests.change(state, add, remove))
+                .thenCompose(done -> shown(all));
+    }
+
+    private static Map<String, List<KeySpan>> modifications(Object list) {
+        Map<String, List<KeySpan>> byGroup = new LinkedHashMap<>();
+        if (list instanceof List<?> items) {
+            for (Object item : items) {
+                Map<?, ?> fields = typed(item, "GroupRangesModification", "", RANGES);
+                String id = V2Api.text(fields, "id", "GroupRangesModification");
+                byGroup.computeIfAbsent(id, one -> new ArrayList<>()).addAll(spans(fields));
+            }
+        }
+        return byGroup;
+    }
+
+    private CompletionStage<HttpReply> place(HttpCall call, List<String> variables) {
+        Map<?, ?> body =
+                body(
+                        call,
+                        "UpdateAffinityGroupPeersRequest",
+                        Map.of("leader_store_id", "uint64", "voter_store_ids", "[]uint64"));
+        List<Long> voters = new ArrayList<>();
+        if (body.get("voter_store_ids") instanceof List<?> stores) {
+            stores.forEach(store -> voters.add(store(store)));
+        }
+        long leader = store(body.get("leader_store_id"));
+        return changed(state -> requests.place(state, variables.get(0), leader, voters))
+                .thenApply(view -> tree(json(view)));
+    }
+
+    private static long store(Object value) {
+        if (value instanceof String) {
+            throw V2Api.unread(
+                    "json: cannot unmarshal string into Go struct field"
+                            + " UpdateAffinityGroupPeersRequest.voter_store_ids of type uint64");
+        }
+        return value instanceof Number id ? id.longValue() : 0;
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        List<String> ids = List.of(variables.get(0));
+        boolean force = flag(call, "force");
+        return changed(state -> requests.delete(state, ids, force))
+                .thenApply(done -> V2Api.message(200, "Affinity group deleted successfully."));
+    }
+}

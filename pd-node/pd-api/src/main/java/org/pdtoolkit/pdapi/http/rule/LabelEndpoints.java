@@ -1,0 +1,205 @@
+package org.pdtoolkit.pdapi.http.rule;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.cluster.rule.LabelForm;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.net.rest.PathText;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RegionLabels;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Labels of key ranges: the rules that put them there, and what a region has of them. */
+public final class LabelEndpoints implements HttpEndpoints {
+    private static final String RULES = "/config/region-label/rules";
+    private static final String RULE = "/config/region-label/rule";
+    private static final Map<String, String> TYPES =
+            Map.of(
+                    "id", "string",
+                    "index", "int",
+                    "labels", "[]labeler.RegionLabel",
+                    "rule_type", "string");
+    private static final Map<String, String> LABEL =
+            Map.of("key", "string", "value", "string", "ttl", "string", "start_at", "string");
+    private static final Map<String, String> PATCH =
+            Map.of("sets", "[]*labeler.LabelRule", "deletes", "[]string");
+
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final LongSupplier unixMillis;
+    private final Executor readers;
+
+    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
+    public LabelEndpoints(PdCluster founded, PdScheduling cluster, LongSupplier unixMillis) {
+        this(founded, cluster, unixMillis, Runnable::run);
+    }
+
+    /**
+     * @param readers renders lists of rules and labels
+     */
+    public LabelEndpoints(
+            PdCluster founded, PdScheduling cluster, LongSupplier unixMillis, Executor readers) {
+        this.readers = readers;
+        this.founded = founded;
+        this.cluster = cluster;
+        this.unixMillis = unixMillis;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded)
+                .add("GET", RULES, (call, v) -> shown(labels -> json(labels.all())))
+                .add("PATCH", RULES, this::patch)
+                .add("GET", RULES + "/ids", this::some)
+                .add("GET", RULE + "/{%id}", this::one)
+                .add("POST", RULE, this::set)
+                .add("DELETE", RULE + "/{%id}", this::delete)
+                .add("GET", "/region/id/{id}/labels", this::ofRegion)
+                .add("GET", "/region/id/{id}/label/{key}", this::ofRegionByKey);
+    }
+
+    private CompletionStage<HttpReply> shown(Function<RegionLabels, Object> view) {
+        return Listings.render(
+                cluster.ask(state -> state.cluster().labels()),
+                labels -> view.apply(labels.at(unixMillis.getAsLong())),
+                readers);
+    }
+
+    private static Object json(List<LabelRule> rules) {
+        return Listings.lazily(rules, LabelForm::toJson);
+    }
+
+    private LabelRule checked(Object body, String inside) {
+        Map<String, Object> rule = RuleBodies.typed(body, "labeler.LabelRule", inside, TYPES);
+        String label = "labeler.RegionLabel";
+        String path = inside + "labels.";
+        rule.computeIfPresent(
+                "labels",
+                (name, labels) ->
+                        RuleBodies.each(
+                                (List<?>) labels,
+                                one -> RuleBodies.typed(one, label, path, LABEL)));
+        return LabelForm.input(rule).check(unixMillis.getAsLong());
+    }
+
+    private CompletionStage<HttpReply> changed(
+            List<String> deleted, List<LabelRule> set, HttpReply answer) {
+        return cluster.change(
+                state ->
+                        LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
+                                .answer(answer));
+    }
+
+    private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
+        LabelRule rule = checked(JsonBody.value(call), "");
+        return changed(
+                List.of(),
+                List.of(rule),
+                Replies.message(200, "Update region label rule successfully."));
+    }
+
+    /** All of it or nothing. */
+    private CompletionStage<HttpReply> patch(HttpCall call, List<String> variables) {
+        Map<String, Object> body =
+                RuleBodies.typed(JsonBody.value(call), "labeler.LabelRulePatch", "", PATCH);
+        List<LabelRule> set = new ArrayList<>();
+        for (Object rule : list(body, "sets")) {
+            set.add(checked(rule, "sets."));
+        }
+        List<String> deleted = new ArrayList<>();
+        list(body, "deletes").forEach(id -> deleted.add(String.valueOf(id)));
+        return changed(
+                deleted, set, Replies.message(200, "Update region label rules successfully."));
+    }
+
+    private static List<?> list(Map<String, Object> body, String name) {
+        return body.get(name) instanceof List<?> items ? items : List.of();
+    }
+
+    private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
+        List<?> ids = JsonBody.list(call, "Go value of type []string");
+        Set<String> sorted = new TreeSet<>();
+        for (Object id : ids) {
+            if (id != null && !(id instanceof String)) {
+                throw JsonBody.unfit(id, "Go value of type string");
+            }
+            sorted.add(id == null ? "" : (String) id);
+        }
+        return shown(
+                labels -> json(sorted.stream().map(labels::get).filter(Objects::nonNull).toList()));
+    }
+
+    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+        String id = PathText.decoded(variables.get(0));
+        return cluster.ask(state -> state.cluster().labels().at(unixMillis.getAsLong()).get(id))
+                .thenApply(
+                        rule ->
+                                rule == null
+                                        ? Replies.tree(404, null)
+                                        : Replies.tree(200, LabelForm.toJson(rule)));
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        String id = PathText.decoded(variables.get(0));
+        return cluster.change(
+                state -> {
+                    if (!LabelRecords.exists(state.cluster(), id)) {
+                        throw new Refusal(RequestErrors.LABEL_RULE_UNKNOWN, id);
+                    }
+                    return new Change.Writes()
+                            .delete(LabelRecords.RULES + id)
+                            .answer(Replies.text("Delete rule successfully."));
+                });
+    }
+
+    private CompletionStage<HttpReply> region(
+            String id, Function<RegionLabels, Function<Region, Object>> view) {
+        Region region = cluster.regions().get(GoNumbers.id(id));
+        return region == null
+                ? CompletableFuture.completedFuture(Replies.tree(404, null))
+                : shown(labels -> view.apply(labels).apply(region));
+    }
+
+    private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {
+        return region(variables.get(0), labels -> region -> json(labels.of(region)));
+    }
+
+    private static Object json(Map<String, String> labels) {
+        List<Object> list = new ArrayList<>();
+        labels.forEach(
+                (key, value) -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("key", key);
+                    json.put("value", value);
+                    list.add(json);
+                });
+        return list;
+    }
+
+    private CompletionStage<HttpReply> ofRegionByKey(HttpCall call, List<String> variables) {
+        return region(variables.get(0), labels -> region -> labels.value(region, variables.get(1)));
+    }
+}

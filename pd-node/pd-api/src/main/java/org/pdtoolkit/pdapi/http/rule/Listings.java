@@ -1,0 +1,35 @@
+package org.pdtoolkit.pdapi.http.rule;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.Replies;
+
+/** Renders lists of up to hundreds of thousands of rules without holding up heartbeats. */
+final class Listings {
+    private Listings() {}
+
+    /** Renders a view of an immutable snapshot on {@code readers}. */
+    static <T> CompletionStage<HttpReply> render(
+            CompletionStage<T> snapshot, Function<T, Object> view, Executor readers) {
+        return snapshot.thenApplyAsync(value -> Replies.tree(200, view.apply(value)), readers);
+    }
+
+    /** Converts each item only when it is written, so that the JSON trees are not all in memory. */
+    static <T> List<Object> lazily(List<T> items, Function<T, Object> toJson) {
+        return new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                return toJson.apply(items.get(index));
+            }
+
+            @Override
+            public int size() {
+                return items.size();
+            }
+        };
+    }
+}

@@ -1,0 +1,325 @@
+package org.pdtoolkit.pdapi.http.rule;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.rule.RuleForm;
+import org.pdtoolkit.cluster.rule.RuleRequests;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HexText;
+import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.net.rest.PathText;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.pdapi.http.RequestPattern;
+import org.pdtoolkit.pdapi.http.region.RegionJson;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleChange;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** Placement rules, alone, by group and as bundles of a group with its rules. */
+public final class RuleEndpoints implements HttpEndpoints {
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final RuleRequests requests;
+    private final Executor readers;
+
+    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
+    public RuleEndpoints(PdCluster founded, PdScheduling cluster, RuleRequests requests) {
+        this(founded, cluster, requests, Runnable::run);
+    }
+
+    /**
+     * @param readers renders lists of rules
+     */
+    public RuleEndpoints(
+            PdCluster founded, PdScheduling cluster, RuleRequests requests, Executor readers) {
+        this.readers = readers;
+        this.founded = founded;
+        this.cluster = cluster;
+        this.requests = requests;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded)
+                .add("GET", "/config/rules", (call, v) -> listed(rules -> rules(rules.all())))
+                .add("POST", "/config/rules", ruled(this::setAll))
+                .add("POST", "/config/rules/batch", ruled(this::batch))
+                .add("GET", "/config/rules/group/{group}", this::ofGroup)
+                .add("GET", "/config/rules/region/{region}", this::ofRegion)
+                .add("GET", "/config/rules/region/{region}/detail", this::fit)
+                .add("GET", "/config/rules/key/{key}", this::ofKey)
+                .add("GET", "/config/rule/{group}/{id}", this::one)
+                .add("POST", "/config/rule", ruled(this::set))
+                .add("DELETE", "/config/rule/{group}/{id}", this::delete)
+                .add("GET", "/config/rule_groups", (call, v) -> listed(RuleEndpoints::groups))
+                .add("GET", "/config/rule_group/{id}", this::group)
+                .add("POST", "/config/rule_group", ruled(this::setGroup))
+                .add("DELETE", "/config/rule_group/{id}", this::deleteGroup)
+                .add("GET", "/config/placement-rule", (call, v) -> listed(RuleEndpoints::bundles))
+                .add("POST", "/config/placement-rule", ruled(this::setBundles))
+                .add("GET", "/config/placement-rule/{group}", this::bundle)
+                .add("POST", "/config/placement-rule/{group}", ruled(this::setBundle))
+                .add("DELETE", "/config/placement-rule/{group}", ruled(this::deleteBundles));
+    }
+
+    /** A page that looks at the request only where placement rules are on. */
+    private HttpEndpoint ruled(HttpEndpoint page) {
+        return (call, variables) ->
+                ask(state -> true).thenCompose(on -> page.answer(call, variables));
+    }
+
+    private <T> CompletionStage<T> ask(Function<Scheduling, T> question) {
+        return cluster.ask(
+                state -> {
+                    requireRules(state);
+                    return question.apply(state);
+                });
+    }
+
+    private static void requireRules(Scheduling state) {
+        if (!state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new Refusal(RequestErrors.RULES_DISABLED);
+        }
+    }
+
+    private CompletionStage<HttpReply> shown(Function<RuleSet, Object> view) {
+        return ask(state -> view.apply(state.cluster().rules()))
+                .thenApply(shown -> Replies.tree(200, shown));
+    }
+
+    private CompletionStage<HttpReply> listed(Function<RuleSet, Object> view) {
+        return Listings.render(ask(state -> state.cluster().rules()), view, readers);
+    }
+
+    private CompletionStage<HttpReply> changed(
+            Function<Scheduling, Change<Void>> decision, String answer) {
+        return cluster.change(
+                        state -> {
+                            requireRules(state);
+                            return decision.apply(state);
+                        })
+                .thenApply(done -> Replies.message(200, answer));
+    }
+
+    private static Object rules(List<Rule> rules) {
+        return Listings.lazily(rules, RuleForm::toJson);
+    }
+
+    private static Object groups(RuleSet rules) {
+        return Listings.lazily(rules.groups(), RuleForm::toJson);
+    }
+
+    private static Map<String, Object> bundle(RuleSet rules, RuleGroup group) {
+        List<Rule> own = rules.ofGroup(group.id());
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("group_id", group.id());
+        json.put("group_index", group.index());
+        json.put("group_override", group.override());
+        json.put("rules", own.isEmpty() ? null : rules(own));
+        return json;
+    }
+
+    private static Object bundles(RuleSet rules) {
+        return Listings.lazily(rules.groups(), group -> bundle(rules, group));
+    }
+
+    private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> rules =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []*placement.Rule"),
+                        RuleBodies::rule);
+        return changed(state -> requests.set(state, rules), "Update rules successfully.");
+    }
+
+    private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
+        Map<?, ?> rule = RuleBodies.rule(JsonBody.value(call));
+        return changed(state -> requests.set(state, List.of(rule)), "Update rule successfully.");
+    }
+
+    private CompletionStage<HttpReply> batch(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> operations =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []placement.RuleOp"),
+                        RuleBodies::rule);
+        return changed(
+                state -> requests.batch(state, operations), "Batch operations successfully.");
+    }
+
+    private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
+        return listed(
+                rules -> {
+                    List<Rule> own = rules.ofGroup(variables.get(0));
+                    return own.isEmpty() ? null : rules(own);
+                });
+    }
+
+    private static Region region(Scheduling state, String text) {
+        long id;
+        try {
+            id = GoNumbers.id(text);
+        } catch (Refusal e) {
+            throw new Refusal(RequestErrors.REGION_ID);
+        }
+        Region region = state.cluster().regions().get(id);
+        if (region == null) {
+            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
+        }
+        return region;
+    }
+
+    private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {
+        return ask(state -> state.cluster().rules().of(region(state, variables.get(0))))
+                .thenApply(rules -> Replies.tree(200, rules.isEmpty() ? null : rules(rules)));
+    }
+
+    private CompletionStage<HttpReply> fit(HttpCall call, List<String> variables) {
+        return ask(state -> json(Replicas.fit(state.cluster(), region(state, variables.get(0)))))
+                .thenApply(fit -> Replies.tree(200, fit));
+    }
+
+    private static Map<String, Object> json(RegionFit fit) {
+        List<Object> fits = new ArrayList<>();
+        for (RegionFit.RuleFit one : fit.rules()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("rule", RuleForm.toJson(one.rule()));
+            json.put("peers", peers(one.peers()));
+            json.put("peers-different-role", peers(one.otherRole()));
+            json.put("isolation-score", one.isolation());
+            json.put("witness-score", (long) one.witnesses());
+            fits.add(json);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("rule-fits", fits);
+        json.put("orphan-peers", peers(fit.orphans()));
+        return json;
+    }
+
+    private static Object peers(List<Peer> peers) {
+        return peers.isEmpty() ? null : peers.stream().map(RegionJson::plainPeer).toList();
+    }
+
+    private CompletionStage<HttpReply> ofKey(HttpCall call, List<String> variables) {
+        String text = variables.get(0);
+        Bytes key;
+        try {
+            key = Bytes.wrap(HexFormat.of().parseHex(text));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(RequestErrors.REGION_KEY, HexText.problem(text));
+        }
+        return shown(rules -> rules(rules.at(key)));
+    }
+
+    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+        return shown(
+                rules -> {
+                    Rule rule = rules.get(variables.get(0), variables.get(1));
+                    if (rule == null) {
+                        throw new Refusal(RequestErrors.RULE_UNKNOWN);
+                    }
+                    return RuleForm.toJson(rule);
+                });
+    }
+
+    private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
+        return changed(
+                state ->
+                        requests.change(
+                                state, change -> change.delete(variables.get(0), variables.get(1))),
+                "Delete rule successfully.");
+    }
+
+    private CompletionStage<HttpReply> group(HttpCall call, List<String> variables) {
+        return ask(state -> {
+                    RuleGroup group = state.cluster().rules().group(variables.get(0));
+                    return group == null
+                            ? Replies.tree(404, null)
+                            : Replies.tree(200, RuleForm.toJson(group));
+                })
+                .thenApply(reply -> reply);
+    }
+
+    private CompletionStage<HttpReply> setGroup(HttpCall call, List<String> variables) {
+        RuleGroup group = RuleForm.group(RuleBodies.group(JsonBody.value(call)));
+        return changed(
+                state -> requests.change(state, change -> change.setGroup(group)),
+                "Update rule group successfully.");
+    }
+
+    private CompletionStage<HttpReply> deleteGroup(HttpCall call, List<String> variables) {
+        return changed(
+                state -> requests.change(state, change -> change.deleteGroup(variables.get(0))),
+                "Delete rule group successfully.");
+    }
+
+    private CompletionStage<HttpReply> setBundles(HttpCall call, List<String> variables) {
+        List<Map<?, ?>> bundles =
+                RuleBodies.each(
+                        JsonBody.list(call, "Go value of type []placement.GroupBundle"),
+                        RuleBodies::bundle);
+        boolean only = !Query.has(call, "partial");
+        return changed(
+                state -> requests.setBundles(state, bundles, only),
+                "Update rules and groups successfully.");
+    }
+
+    private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        return listed(rules -> bundle(rules, rules.groupOrPlain(id)));
+    }
+
+    private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {
+        String id = variables.get(0);
+        Map<String, Object> bundle = new LinkedHashMap<>();
+        RuleBodies.bundle(JsonBody.value(call))
+                .forEach((name, value) -> bundle.put((String) name, value));
+        Object named = bundle.get("group_id");
+        if (named == null || named.equals("")) {
+            bundle.put("group_id", id);
+        } else if (!named.equals(id)) {
+            throw new Refusal(RequestErrors.RULE_GROUP_DIFFERS, named, id);
+        }
+        return changed(
+                state -> requests.setBundles(state, List.of(bundle), false),
+                "Update group and rules successfully.");
+    }
+
+    private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
+        String id = PathText.decoded(variables.get(0));
+        Consumer<RuleChange> edit;
+        if (Query.has(call, "regexp")) {
+            RequestPattern groups = RequestPattern.compile(id);
+            edit = change -> change.deleteBundles(groups);
+        } else {
+            edit = change -> change.deleteBundle(id);
+        }
+        return changed(
+                state -> requests.change(state, edit), "Delete group and rules successfully.");
+    }
+}

@@ -1,0 +1,140 @@
+package org.pdtoolkit.pdapi.http.store;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ValueRange;
+import org.pdtoolkit.cluster.settings.ConfigView;
+import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreChanges.NewLimit;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** How many peers a minute stores take in and give away. */
+public final class LimitEndpoints implements HttpEndpoints {
+    private static final String ADD_PEER = "add-peer";
+    private static final String REMOVE_PEER = "remove-peer";
+
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+    private final StoreChanges changes;
+
+    public LimitEndpoints(
+            PdCluster founded, PdScheduling cluster, StoreDirectory stores, StoreChanges changes) {
+        this.founded = founded;
+        this.cluster = cluster;
+        this.stores = stores;
+        this.changes = changes;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded)
+                .add("GET", "/stores/limit", this::all)
+                .add("POST", "/stores/limit", this::setAll)
+                .add("POST", "/store/{id}/limit", this::set);
+    }
+
+    private ConfigDocument config(String attempt) {
+        ConfigDocument config = ConfigDocument.of(cluster.records());
+        String version = config.settings().text(Setting.STORE_LIMIT_VERSION);
+        if (!version.equals("v1")) {
+            throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
+        }
+        return config;
+    }
+
+    private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
+        ConfigDocument config = config("get");
+        String asked = Query.first(call, "include_tombstone");
+        boolean removed = !asked.isEmpty() && GoNumbers.flag(asked);
+        Map<String, Object> shown = new TreeMap<>();
+        if (ConfigView.section(config, "schedule").get("store-limit") instanceof Map<?, ?> limits) {
+            limits.forEach(
+                    (text, limit) -> {
+                        long id = Long.parseUnsignedLong((String) text);
+                        if (removed || (stores.knows(id) && !stores.removed(id))) {
+                            shown.put((String) text, limit);
+                        }
+                    });
+        }
+        return CompletableFuture.completedFuture(Replies.tree(200, shown));
+    }
+
+    private static void refuseTime(HttpCall call) {
+        if (!Query.first(call, "ttlSecond").isEmpty()) {
+            throw new Refusal(RequestErrors.TTL_DEPRECATED);
+        }
+    }
+
+    private static NewLimit limit(Map<String, Object> body) {
+        if (!body.containsKey("rate")) {
+            throw new Refusal(RequestErrors.RATE_UNSET);
+        }
+        if (!(body.get("rate") instanceof Number rate) || rate.doubleValue() <= 0) {
+            throw new Refusal(RequestErrors.RATE_BAD);
+        }
+        ValueRange.STORE_RATE.check("rate", rate);
+        double perMinute = rate.doubleValue();
+        if (!body.containsKey("type")) {
+            return new NewLimit(perMinute, perMinute);
+        }
+        if (!(body.get("type") instanceof String type)) {
+            throw new Refusal(RequestErrors.TYPE_BAD);
+        }
+        return switch (type) {
+            case ADD_PEER, "" -> new NewLimit(perMinute, null);
+            case REMOVE_PEER -> new NewLimit(null, perMinute);
+            default -> throw new Refusal(RequestErrors.TYPE_UNKNOWN);
+        };
+    }
+
+    private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
+        refuseTime(call);
+        config("set");
+        long id = GoNumbers.codedId(variables.get(0));
+        if (!stores.knows(id)) {
+            throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
+        }
+        NewLimit limit = limit(JsonBody.object(call));
+        return cluster.change(state -> changes.limit(id, limit))
+                .thenApply(done -> Replies.message(200, "The store's limit is updated."));
+    }
+
+    private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
+        refuseTime(call);
+        config("get");
+        Map<String, Object> body = JsonBody.object(call);
+        NewLimit limit = limit(body);
+        Map<String, String> labels = new LinkedHashMap<>();
+        if (body.containsKey("labels")) {
+            JsonBody.object(body.get("labels"), "Go value of type map[string]string")
+                    .forEach((key, value) -> labels.put(key, String.valueOf(value)));
+            labels.forEach(StoreEndpoints::check);
+        }
+        return cluster.change(
+                        state ->
+                                body.containsKey("labels")
+                                        ? changes.limit(labels, limit)
+                                        : changes.limitAll(limit))
+                .thenApply(done -> Replies.message(200, "Set store limit successfully."));
+    }
+}

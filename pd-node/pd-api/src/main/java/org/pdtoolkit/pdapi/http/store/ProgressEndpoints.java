@@ -1,0 +1,82 @@
+package org.pdtoolkit.pdapi.http.store;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoNumbers;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Query;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.cluster.StoreProgress;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/** How far stores are with taking in their share, or giving away all they have. */
+public final class ProgressEndpoints implements HttpEndpoints {
+    private final PdCluster founded;
+    private final PdScheduling cluster;
+
+    public ProgressEndpoints(PdCluster founded, PdScheduling cluster) {
+        this.founded = founded;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded).add("GET", "/stores/progress", this::progress);
+    }
+
+    private CompletionStage<HttpReply> progress(HttpCall call, List<String> variables) {
+        String text = Query.first(call, "id");
+        if (!text.isEmpty()) {
+            long id = GoNumbers.codedQueryId(text);
+            return cluster.ask(
+                    state ->
+                            json(
+                                    state.storeLife().progress(id),
+                                    id,
+                                    "the given store ID: " + text));
+        }
+        String name = Query.first(call, "action");
+        if (name.isEmpty()) {
+            throw new Refusal(RequestErrors.QUERY_MISSING);
+        }
+        String missing = "the action: " + name;
+        for (StoreProgress.Action action : StoreProgress.Action.values()) {
+            if (text(action).equals(name)) {
+                return cluster.ask(state -> json(state.storeLife().progress(action), 0, missing));
+            }
+        }
+        throw new Refusal(RequestErrors.PROGRESS_MISSING, missing);
+    }
+
+    private static String text(StoreProgress.Action action) {
+        return action.name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * @param store 0: the average of all
+     */
+    private static HttpReply json(StoreProgress progress, long store, String asked) {
+        if (progress == null) {
+            throw new Refusal(RequestErrors.PROGRESS_MISSING, asked);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("action", text(progress.action()));
+        if (store != 0) {
+            json.put("store_id", store);
+        }
+        json.put("progress", progress.done());
+        json.put("current_speed", progress.mibPerSecond());
+        json.put("left_seconds", progress.secondsLeft());
+        return Replies.tree(200, json);
+    }
+}

@@ -1,0 +1,176 @@
+package org.pdtoolkit.pdapi.http.store;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.cluster.store.RecoveryRequests;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoTimes;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Event;
+import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Request;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/**
+ * Recovery of regions that have lost most of their voters.
+ *
+ * <p>Source: {@code server/api/unsafe_operation.go} in PD.
+ */
+public final class RecoveryEndpoints implements HttpEndpoints {
+    private static final String PATH = "/admin/unsafe/remove-failed-stores";
+    private static final String ACCEPTED = "Request has been accepted.";
+    private static final long TIMEOUT_SECONDS = 600;
+
+    /** Twice as many nanoseconds still fit a long. */
+    private static final long SECONDS_MAX = Long.MAX_VALUE / 2 / 1_000_000_000;
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    private final PdCluster founded;
+    private final RecoveryRequests requests;
+    private final GoTimes times;
+
+    /**
+     * @param monotonicMillis the clock by which scheduling counts
+     */
+    public RecoveryEndpoints(
+            PdCluster founded,
+            RecoveryRequests requests,
+            LongSupplier unixMillis,
+            LongSupplier monotonicMillis) {
+        this.founded = founded;
+        this.requests = requests;
+        this.times = new GoTimes(unixMillis, monotonicMillis);
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, founded)
+                .add("POST", PATH, this::start)
+                .add("POST", PATH + "/abort", this::abort)
+                .add("GET", PATH + "/show", this::show);
+    }
+
+    private CompletionStage<HttpReply> start(HttpCall call, List<String> variables) {
+        Map<String, Object> body = JsonBody.object(call);
+        boolean guess = Boolean.TRUE.equals(body.get("auto-detect"));
+        Request request =
+                new Request(
+                        guess ? Set.of() : stores(body.get("stores")),
+                        guess,
+                        1_000 * seconds(body, TIMEOUT_SECONDS, "timeout"),
+                        1_000
+                                * seconds(
+                                        body,
+                                        0,
+                                        "plan-execution-timeout",
+                                        "plan_execution_timeout"),
+                        on(body, "disable-paranoid-check", "disable_paranoid_check"));
+        return requests.start(request).thenApply(done -> Replies.message(200, ACCEPTED));
+    }
+
+    private static Set<Long> stores(Object value) {
+        Set<Long> ids = new TreeSet<>();
+        if (!(value instanceof List<?> list)) {
+            throw new Refusal(RequestErrors.RECOVERY_STORES);
+        }
+        for (Object id : list) {
+            if (!(id instanceof Number number) || number.doubleValue() != number.longValue()) {
+                throw new Refusal(RequestErrors.RECOVERY_STORES);
+            }
+            ids.add(number.longValue());
+        }
+        return ids;
+    }
+
+    /** The option under one of its names; null when it is not there. */
+    private static Object option(Map<String, Object> body, String... names) {
+        List<String> given = new ArrayList<>();
+        for (String name : names) {
+            if (body.containsKey(name)) {
+                given.add(name);
+            }
+        }
+        if (given.size() > 1) {
+            throw new Refusal(RequestErrors.RECOVERY_OPTION_TWICE, names[0]);
+        }
+        if (given.isEmpty()) {
+            return null;
+        }
+        Object value = body.get(given.get(0));
+        if (value == null) {
+            throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+        }
+        return value;
+    }
+
+    private static long seconds(Map<String, Object> body, long standard, String... names) {
+        Object value = option(body, names);
+        if (value == null) {
+            return standard;
+        }
+        if (value instanceof Number number
+                && number.doubleValue() == number.longValue()
+                && number.longValue() > 0
+                && number.longValue() <= SECONDS_MAX) {
+            return number.longValue();
+        }
+        throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+    }
+
+    private static boolean on(Map<String, Object> body, String... names) {
+        Object value = option(body, names);
+        if (value == null || value instanceof Boolean) {
+            return Boolean.TRUE.equals(value);
+        }
+        throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+    }
+
+    private CompletionStage<HttpReply> abort(HttpCall call, List<String> variables) {
+        return requests.abort().thenApply(done -> Replies.message(200, ACCEPTED));
+    }
+
+    private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
+        return requests.show()
+                .thenApply(
+                        events -> {
+                            List<Object> json = new ArrayList<>();
+                            events.forEach(event -> json.add(json(event)));
+                            if (events.isEmpty()) {
+                                json.add(Map.of("info", "No on-going recovery."));
+                            }
+                            return Replies.tree(200, json);
+                        });
+    }
+
+    private Map<String, Object> json(Event event) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("info", event.info());
+        json.put("time", TIME.format(Instant.ofEpochMilli(times.unix(event.at()))));
+        if (!event.actions().isEmpty()) {
+            json.put("actions", event.actions());
+        }
+        if (!event.details().isEmpty()) {
+            json.put("details", event.details());
+        }
+        return json;
+    }
+}

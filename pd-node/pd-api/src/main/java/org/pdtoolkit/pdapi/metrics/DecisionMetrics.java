@@ -1,0 +1,179 @@
+package org.pdtoolkit.pdapi.metrics;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import org.pdtoolkit.net.observe.Counters;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Trail;
+
+/**
+ * Counts what checkers and schedulers look at, and why they pass stores and regions over. Where PD
+ * has a name for the reason, it is the one here.
+ *
+ * <p>Thread: "regions". It hears a hundred thousand things a second, so each count is looked up by
+ * its labels only once.
+ */
+final class DecisionMetrics implements Trail {
+    private static final String SOURCE = " source";
+    private static final String TARGET = " target";
+    private static final Reason[] REASONS = Reason.values();
+
+    private final Counters checkers = new Counters("type", "name");
+    private final Counters schedulers = new Counters("type", "name");
+    private final Counters limits = new Counters("type", "name");
+    private final Counters sources = new Counters("scope", "type", "source");
+    private final Counters targets = new Counters("scope", "type", "target");
+    private final Map<String, Counted> known = new HashMap<>();
+
+    DecisionMetrics(MetricRegistry metrics) {
+        metrics.counters(
+                        "pd_checker_event_count",
+                        "Regions that checkers have looked at, and why they left them.",
+                        checkers)
+                .counters(
+                        "pd_scheduler_event_count",
+                        "Rounds of schedulers, and why regions stayed.",
+                        schedulers)
+                .counters(
+                        "pd_schedule_operator_limit",
+                        "How often nothing was begun because enough operators were running.",
+                        limits)
+                .counters(
+                        "pd_schedule_source_filter",
+                        "How often a store was not asked to give anything.",
+                        sources)
+                .counters(
+                        "pd_schedule_target_filter",
+                        "How often a store was not offered anything.",
+                        targets);
+    }
+
+    /** The counts of one who decides. */
+    private final class Counted {
+        private final String scope;
+        private final boolean checks;
+        private final boolean target;
+        private final LongAdder[] reasons = new LongAdder[REASONS.length];
+        private final Map<Long, LongAdder[]> stores = new HashMap<>();
+        private final LongAdder looks;
+        private final LongAdder finds;
+
+        Counted(String by) {
+            checks = by.endsWith("-checker");
+            target = checks || by.endsWith(TARGET);
+            scope = checks ? by.replace('-', '_') : by.replace(SOURCE, "").replace(TARGET, "");
+            Counters events = checks ? checkers : schedulers;
+            looks = events.of(scope, checks ? "check" : "schedule");
+            finds = events.of(scope, "new-operator");
+        }
+
+        LongAdder of(Reason reason) {
+            LongAdder count = reasons[reason.ordinal()];
+            if (count == null) {
+                count =
+                        reason == Reason.SCHEDULE_LIMIT_REACHED
+                                ? limits.of(scope, kind(scope))
+                                : (checks ? checkers : schedulers).of(scope, event(reason));
+                reasons[reason.ordinal()] = count;
+            }
+            return count;
+        }
+
+        LongAdder of(Reason reason, String filter, long storeId) {
+            LongAdder[] ofStore =
+                    stores.computeIfAbsent(storeId, id -> new LongAdder[REASONS.length]);
+            LongAdder count = ofStore[reason.ordinal()];
+            if (count == null) {
+                String store = Long.toUnsignedString(storeId);
+                count = (target ? targets : sources).of(scope, filter, store);
+                ofStore[reason.ordinal()] = count;
+            }
+            return count;
+        }
+    }
+
+    private Counted counted(String by) {
+        return known.computeIfAbsent(by, Counted::new);
+    }
+
+    @Override
+    public void looked(String by, boolean found) {
+        Counted counted = counted(by);
+        counted.looks.increment();
+        if (found) {
+            counted.finds.increment();
+        }
+    }
+
+    @Override
+    public void passedOver(String by, Reason reason, long regionId, long storeId) {
+        if (!by.contains("-checker") && !by.contains("-scheduler")) {
+            // Rules and the like, which speak for a checker.
+            return;
+        }
+        String filter = filter(reason);
+        if (filter == null || storeId == 0) {
+            counted(by).of(reason).increment();
+        } else {
+            counted(by).of(reason, filter, storeId).increment();
+        }
+    }
+
+    /** Which operators are limited. */
+    private static String kind(String scope) {
+        if (scope.contains("hot-region")) {
+            return "hot-region";
+        } else if (scope.equals("merge_checker")) {
+            return "merge";
+        } else if (scope.endsWith("_checker")) {
+            return "replica";
+        }
+        return scope.contains("region") ? "region" : "leader";
+    }
+
+    private static String event(Reason reason) {
+        return switch (reason) {
+            case CHECKER_PAUSED -> "paused";
+            case REGION_NO_LEADER -> "no-leader";
+            case REGION_UNHEALTHY -> "unhealthy-region";
+            case REGION_NOT_REPLICATED -> "abnormal-replica";
+            case REGION_RECENTLY_MERGED -> "recently-merged";
+            case REGION_RECENTLY_SPLIT -> "recently-split";
+            case REGION_NOT_SPLIT -> "not-split";
+            case RECENTLY_STARTED -> "recently-start";
+            case REGION_TOO_LARGE -> "no-need";
+            case REGION_TOO_LARGE_AFTER_MERGE -> "split-size-after-merge";
+            case REGION_BORDER -> "adj-disallow-merge";
+            case NO_TARGET_REGION -> "no-target";
+            case REGION_NO_TARGET_STORE -> "no-target-store";
+            case REGION_FITS -> "all-right";
+            case STORE_SCORE_DISALLOWED -> "skip";
+            case CREATE_OPERATOR_FAILED -> "create-operator-fail";
+            default -> reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        };
+    }
+
+    /** Null when the reason is not about a store itself. */
+    private static String filter(Reason reason) {
+        return switch (reason) {
+            case STORE_ALREADY_HAS_PEER -> "exclude-filter";
+            case STORE_NOT_MATCH_RULE -> "rule-fit-filter";
+            case STORE_NOT_MATCH_ISOLATION -> "isolation-filter";
+            case STORE_LOW_SPACE -> "storage-threshold-filter";
+            case STORE_REJECT_LEADER -> "store-state-reject-leader-filter";
+            case STORE_NOT_EXISTED, STORE_REMOVED -> "store-state-tombstone-filter";
+            case STORE_REMOVING -> "store-state-offline-filter";
+            case STORE_DOWN -> "store-state-down-filter";
+            case STORE_DISCONNECTED -> "store-state-disconnect-filter";
+            case STORE_BUSY -> "store-state-busy-filter";
+            case STORE_ADD_PEER_THROTTLED -> "store-state-exceed-add-limit-filter";
+            case STORE_REMOVE_PEER_THROTTLED -> "store-state-exceed-remove-limit-filter";
+            case STORE_SNAPSHOT_THROTTLED -> "store-state-too-many-snapshots-filter";
+            case STORE_PENDING_PEER_THROTTLED -> "store-state-too-many-pending-peers-filter";
+            default -> null;
+        };
+    }
+}

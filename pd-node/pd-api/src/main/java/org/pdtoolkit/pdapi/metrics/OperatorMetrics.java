@@ -1,0 +1,135 @@
+package org.pdtoolkit.pdapi.metrics;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.net.observe.Counters;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.Histograms;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.schedule.operator.EnterJoint;
+import org.pdtoolkit.schedule.operator.LeaveJoint;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorEvent;
+import org.pdtoolkit.schedule.operator.OperatorWatch;
+import org.pdtoolkit.schedule.operator.Step;
+import org.pdtoolkit.schedule.operator.SwitchWitnesses;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+
+/**
+ * Counts what becomes of operators.
+ *
+ * <p>Source: {@code pkg/schedule/operator/metrics.go} in PD.
+ */
+final class OperatorMetrics implements OperatorWatch {
+    /** PD's buckets. */
+    private static final long[] SECONDS = {
+        1, 2, 4, 8, 16, 20, 40, 60, 90, 120, 180, 240, 300, 480, 600, 720, 900, 1200, 1800, 3600
+    };
+
+    /** From 1 MiB to half a TiB. */
+    private static final int SIZES = 20;
+
+    /** What the hot region scheduler calls its operators. */
+    private static final Pattern HOT = Pattern.compile("(move|transfer)-hot-(read|write)-(\\w+)");
+
+    private final Counters events = new Counters("type", "event");
+    private final Counters exceeded = new Counters("desc");
+    private final Histograms sizes = new Histograms(() -> Histogram.ofSizes(SIZES), "type");
+    private final Histograms durations = new Histograms(OperatorMetrics::durations, "type");
+    private final Histograms steps = new Histograms(OperatorMetrics::durations, "type");
+    private final Counters balanced = new Counters("type", "store", "direction");
+    private final Counters cooled = new Counters("type", "rw", "store", "direction", "dim");
+
+    OperatorMetrics(MetricRegistry metrics) {
+        metrics.counters("pd_schedule_operators_count", "What has happened to operators.", events)
+                .counters(
+                        "pd_schedule_operator_exceeded_store_limit",
+                        "Operators that a store had no room for.",
+                        exceeded)
+                .histograms(
+                        "pd_schedule_operator_region_size",
+                        "Sizes in MiB of the regions of operators that have started.",
+                        sizes)
+                .histograms(
+                        "pd_schedule_finish_operators_duration_seconds",
+                        "From start to end of operators that have succeeded.",
+                        durations)
+                .histograms(
+                        "pd_schedule_finish_operator_steps_duration_seconds",
+                        "How long the steps of operators have taken.",
+                        steps)
+                .counters(
+                        "pd_scheduler_balance_direction",
+                        "Stores that balancing has moved something from or to.",
+                        balanced)
+                .counters(
+                        "pd_scheduler_hot_region_direction",
+                        "Stores that load was taken from or given to.",
+                        cooled);
+    }
+
+    private static Histogram durations() {
+        long[] bounds = new long[SECONDS.length + 1];
+        bounds[0] = 500;
+        for (int i = 0; i < SECONDS.length; i++) {
+            bounds[i + 1] = SECONDS[i] * 1_000;
+        }
+        return Histogram.ofMillis(bounds);
+    }
+
+    @Override
+    public void happened(Operator operator, OperatorEvent event) {
+        String type = operator.description();
+        events.of(type, event.text()).increment();
+        if (event == OperatorEvent.START) {
+            sizes.of(type).record(operator.sizeMib());
+        } else if (event == OperatorEvent.EXCEED_LIMIT) {
+            exceeded.of(type).increment();
+        } else if (event == OperatorEvent.FINISH) {
+            durations.of(type).record(operator.endedAt() - operator.startedAt());
+            moved(operator, type);
+        }
+    }
+
+    private void moved(Operator operator, String type) {
+        Matcher hot = HOT.matcher(type);
+        boolean isHot = hot.matches();
+        boolean balances =
+                type.equals(SchedulerType.BALANCE_LEADER.text())
+                        || type.equals(SchedulerType.BALANCE_REGION.text());
+        if ((!isHot && !balances) || operator.moves().isEmpty()) {
+            return;
+        }
+        // A peer that takes its leader along is one move.
+        var moves = operator.moves();
+        Operator.Move move = moves.get(moves.size() - 1);
+        String from = Long.toUnsignedString(move.from());
+        String to = Long.toUnsignedString(move.to());
+        if (isHot) {
+            String what = hot.group(1) + "-" + hot.group(3);
+            String dimension = operator.info().getOrDefault("dimension", "");
+            cooled.of(what, hot.group(2), from, "out", dimension).increment();
+            cooled.of(what, hot.group(2), to, "in", dimension).increment();
+        } else {
+            balanced.of(type, from, "out").increment();
+            balanced.of(type, to, "in").increment();
+        }
+    }
+
+    @Override
+    public void finished(Operator operator, Step step, long millis) {
+        steps.of(name(step)).record(millis);
+    }
+
+    /** PD's name of the step. */
+    private static String name(Step step) {
+        if (step instanceof EnterJoint) {
+            return "ChangePeerV2Enter";
+        } else if (step instanceof LeaveJoint) {
+            return "ChangePeerV2Leave";
+        } else if (step instanceof SwitchWitnesses) {
+            return "BatchSwitchWitness";
+        }
+        return step.getClass().getSimpleName();
+    }
+}

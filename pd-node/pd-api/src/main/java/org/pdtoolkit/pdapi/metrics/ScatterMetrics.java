@@ -1,0 +1,56 @@
+package org.pdtoolkit.pdapi.metrics;
+
+import org.pdtoolkit.net.observe.Counters;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.schedule.scheduler.ScatterWatch;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Counts what becomes of regions that are to be scattered, and on which stores they end up.
+ *
+ * <p>Source: {@code pkg/schedule/scatter/metrics.go} in PD.
+ */
+final class ScatterMetrics implements ScatterWatch {
+    private static final String SKIP = "skip";
+    private static final String FAIL = "fail";
+
+    private final Counters ends = new Counters("type", "event");
+    private final Counters places = new Counters("store", "is_leader", "engine");
+
+    ScatterMetrics(MetricRegistry metrics) {
+        metrics.counters(
+                        "pd_schedule_scatter_operators_count",
+                        "What became of regions to be scattered.",
+                        ends)
+                .counters(
+                        "pd_schedule_scatter_distribution",
+                        "Peers and leaders that scattered regions have on a store.",
+                        places);
+    }
+
+    @Override
+    public void ended(End end) {
+        switch (end) {
+            case MOVES -> count("success", "");
+            case STAYS -> count("unnecessary", "");
+            case FAILS -> count(FAIL, "");
+            case BUSY -> count(FAIL, "other-existed");
+            case RUNS -> count(SKIP, "running");
+            case UNKNOWN -> count(SKIP, "no-region");
+            case NOT_REPLICATED -> count(SKIP, "not-replicated");
+            case LEADERLESS -> count(SKIP, "no-leader");
+            case HOT -> count(SKIP, "hot");
+            case BOUND -> count(SKIP, "affinity");
+        }
+    }
+
+    private void count(String type, String event) {
+        ends.of(type, event).increment();
+    }
+
+    @Override
+    public void placed(Store store, boolean leads) {
+        String engine = store.info().tiflash() ? "tiflash" : "tikv";
+        places.of(Long.toUnsignedString(store.id()), Boolean.toString(leads), engine).increment();
+    }
+}

@@ -1,0 +1,132 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.net.port.ClientPort;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.support.Ports;
+
+/**
+ * Some calls over a real port. Requests and answers are protobuf's text form; the header is filled
+ * in for the one and left out of the other unless it holds an error.
+ */
+public final class CallsPort implements AutoCloseable {
+    static final long CLUSTER = 7;
+
+    private final ScriptedPlacement placement;
+    private final PdServices services;
+    private final ClientPort port;
+    private final ManagedChannel channel;
+
+    public CallsPort(ScriptedPlacement placement, List<PdCalls> calls, BindableService... others) {
+        this.placement = placement;
+        placement.clusterId = CLUSTER;
+        placement.bootstrapped = true;
+        services = new PdServices(placement, placement, 1, calls, Optional.empty());
+        List<BindableService> all = new ArrayList<>(services.services());
+        all.addAll(List.of(others));
+        port = Ports.open(all, request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
+        channel = Ports.channel(port);
+    }
+
+    /** The answer, or {@code CODE text} when the call fails. */
+    public <Q, A> String call(MethodDescriptor<Q, A> method, String request) {
+        try {
+            return text(
+                    ClientCalls.blockingUnaryCall(
+                            channel, method, CallOptions.DEFAULT, request(method, request)));
+        } catch (StatusRuntimeException refused) {
+            return refused(refused);
+        }
+    }
+
+    private static String refused(Throwable failure) {
+        StatusRuntimeException refused = (StatusRuntimeException) failure;
+        return refused.getStatus().getCode() + " " + refused.getStatus().getDescription();
+    }
+
+    /** What a stream of answers brings; the last one is its end. */
+    public <Q, A> BlockingQueue<String> stream(MethodDescriptor<Q, A> method, String request) {
+        BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        ClientCalls.asyncServerStreamingCall(
+                channel.newCall(method, CallOptions.DEFAULT),
+                request(method, request),
+                new StreamObserver<A>() {
+                    @Override
+                    public void onNext(A answer) {
+                        answers.add(text(answer));
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        answers.add(refused(failure));
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        answers.add("OK");
+                    }
+                });
+        return answers;
+    }
+
+    /** The next of them. */
+    public static String next(BlockingQueue<String> answers) throws InterruptedException {
+        return answers.poll(30, TimeUnit.SECONDS);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <Q, A> Q request(MethodDescriptor<Q, A> method, String text) {
+        Message.Builder request =
+                ((Message)
+                                ((MethodDescriptor.PrototypeMarshaller<Q>)
+                                                method.getRequestMarshaller())
+                                        .getMessagePrototype())
+                        .newBuilderForType();
+        boolean checked = request.getDescriptorForType().findFieldByName("header") != null;
+        try {
+            TextFormat.merge(
+                    (checked && !text.contains("header")
+                                    ? "header { cluster_id: " + CLUSTER + " } "
+                                    : "")
+                            + text,
+                    request);
+        } catch (TextFormat.ParseException e) {
+            throw new IllegalArgumentException(text, e);
+        }
+        return (Q) request.build();
+    }
+
+    private static String text(Object answer) {
+        return TextFormat.printer()
+                .emittingSingleLine(true)
+                .printToString((Message) answer)
+                .replace("header { cluster_id: " + CLUSTER + " }", "")
+                .replaceFirst("^header \\{ cluster_id: " + CLUSTER + " (revision: \\d+) }", "$1")
+                .replace("header { cluster_id: " + CLUSTER + " error {", "header { error {")
+                .strip();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        port.close();
+        services.close();
+        placement.serving = false;
+    }
+}

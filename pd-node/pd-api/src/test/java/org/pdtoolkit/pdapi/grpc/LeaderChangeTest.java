@@ -1,0 +1,147 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.ClientCalls;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.net.port.ClientPort;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
+import org.pdtoolkit.wire.pdpb.GetClusterInfoRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+import org.pdtoolkit.wire.pdpb.TsoResponse;
+
+/** What clients are told while one leader goes and the next one comes. */
+@Timeout(60)
+class LeaderChangeTest {
+    private final ScriptedPlacement placement = new ScriptedPlacement();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final LeaderChange change = new LeaderChange(placement, timer, Duration.ofHours(1));
+    private final ClientPort port =
+            Ports.open(
+                    PdCallsOf.services(placement, 1, timer, new TsoCounters(), change).services(),
+                    call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
+    private final ManagedChannel channel = Ports.channel(port);
+
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+        port.close();
+        timer.shutdownNow();
+    }
+
+    private void loseLeader() {
+        change.poll();
+        placement.serving = false;
+        placement.leader = Optional.empty();
+    }
+
+    private void elect(int id) {
+        placement.serving = id == 1;
+        placement.leader = Optional.of(ScriptedPlacement.member(id));
+        placement.raftLeader = placement.leader;
+        change.poll();
+    }
+
+    /** Calls of one connection are taken in their order. */
+    private void awaitCallsBefore() {
+        assertEquals(
+                1,
+                PDGrpc.newBlockingStub(channel)
+                        .getClusterInfo(GetClusterInfoRequest.getDefaultInstance())
+                        .getServiceModesCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientIsToldTheNextLeaderNotNoneOrTheLast(boolean keyStillThere) throws Exception {
+        awaitCallsBefore();
+        loseLeader();
+        placement.raftLeader = Optional.of(ScriptedPlacement.member(2));
+        if (keyStillThere) {
+            placement.leader = Optional.of(ScriptedPlacement.member(3));
+        }
+        Future<GetMembersResponse> answer =
+                PDGrpc.newFutureStub(channel).getMembers(GetMembersRequest.getDefaultInstance());
+        awaitCallsBefore();
+
+        elect(2);
+
+        assertEquals(ScriptedPlacement.member(2).id(), answer.get().getLeader().getMemberId());
+    }
+
+    @Test
+    void theNextLeaderAnswersWhatCameBeforeItServed() throws Exception {
+        Future<TsoResponse> answer = askWithoutLeader();
+
+        elect(1);
+
+        assertEquals(1, answer.get().getCount());
+    }
+
+    @Test
+    void anyOtherMemberRefusesItThen() {
+        Future<TsoResponse> answer = askWithoutLeader();
+
+        elect(2);
+
+        String refusal = assertThrows(ExecutionException.class, answer::get).getMessage();
+        assertTrue(refusal.contains("not leader"), refusal);
+    }
+
+    private Future<TsoResponse> askWithoutLeader() {
+        awaitCallsBefore();
+        loseLeader();
+        TsoRequest request =
+                TsoRequest.newBuilder()
+                        .setHeader(RequestHeader.newBuilder().setClusterId(placement.clusterId))
+                        .setCount(1)
+                        .build();
+        Future<TsoResponse> answer =
+                ClientCalls.futureUnaryCall(
+                        channel.newCall(PDGrpc.getTsoMethod(), CallOptions.DEFAULT), request);
+        awaitCallsBefore();
+        assertFalse(answer.isDone());
+        return answer;
+    }
+
+    @Test
+    void withoutAQuorumOnlyTheFirstClientsWait() {
+        LeaderChange brief = new LeaderChange(placement, timer);
+        brief.poll();
+        loseLeader();
+
+        brief.over().join();
+
+        assertTrue(brief.over().isDone());
+    }
+
+    @Test
+    void aMemberThatNeverHadALeaderAnswersAtOnce() {
+        placement.leader = Optional.empty();
+
+        assertTrue(change.over().isDone());
+    }
+}

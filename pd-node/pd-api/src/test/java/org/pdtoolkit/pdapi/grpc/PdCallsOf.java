@@ -1,0 +1,44 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.pdapi.grpc.member.IdCalls;
+import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
+import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
+import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
+import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
+import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
+
+/** The calls that the placement layer answers, with that layer scripted. */
+public final class PdCallsOf {
+    private PdCallsOf() {}
+
+    public static PdServices services(
+            ScriptedPlacement placement,
+            long memberId,
+            ScheduledExecutorService timer,
+            TsoCounters counters) {
+        return services(placement, memberId, timer, counters, new LeaderChange(placement, timer));
+    }
+
+    static PdServices services(
+            ScriptedPlacement placement,
+            long memberId,
+            ScheduledExecutorService timer,
+            TsoCounters counters,
+            LeaderChange change) {
+        return new PdServices(
+                placement,
+                placement,
+                memberId,
+                List.of(
+                        new MemberCalls(placement, placement, change),
+                        new TsoCalls(placement, placement, placement, change, timer, counters),
+                        new AllocatorCalls(placement, placement),
+                        new IdCalls(placement),
+                        new BootstrapCalls(placement, () -> 3)),
+                Optional.empty());
+    }
+}

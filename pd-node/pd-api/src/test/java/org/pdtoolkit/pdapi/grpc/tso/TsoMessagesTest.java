@@ -1,0 +1,85 @@
+package org.pdtoolkit.pdapi.grpc.tso;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+import org.pdtoolkit.wire.pdpb.TsoResponse;
+
+/** What protocol buffers write is read, and they read what is written. */
+class TsoMessagesTest {
+    private static final int MESSAGES = 20_000;
+
+    private final Random random = new Random(7);
+    private final TsoMessages messages = new TsoMessages();
+
+    /** Numbers of all lengths, among them 0 and the largest. */
+    private long number() {
+        return random.nextLong() >>> random.nextInt(Long.SIZE);
+    }
+
+    private TsoRequest request() {
+        RequestHeader.Builder header = RequestHeader.newBuilder().setClusterId(number());
+        if (random.nextBoolean()) {
+            header.setSenderId(number()).setCallerId("tidb").setCallerComponent("é");
+        }
+        return TsoRequest.newBuilder().setHeader(header).setCount((int) number()).build();
+    }
+
+    private boolean read(byte[] bytes) {
+        // Not at the beginning of the buffer, and with something behind it.
+        ByteBuf data = Unpooled.buffer().writeByte(1).writeBytes(bytes).writeInt(-1);
+        return messages.read(data, 1, 1 + bytes.length);
+    }
+
+    @Test
+    void requestsAreReadAndAnswersWrittenAsProtocolBuffersDo() throws Exception {
+        for (int i = 0; i < MESSAGES; i++) {
+            TsoRequest request = request();
+            assertTrue(read(request.toByteArray()), request::toString);
+            assertEquals(request.getHeader().getClusterId(), messages.clusterId());
+            assertEquals(Integer.toUnsignedLong(request.getCount()), messages.count());
+
+            long timestamp = number();
+            ByteBuf out = Unpooled.buffer();
+            messages.write(out, timestamp);
+            assertTrue(out.readableBytes() <= TsoMessages.ANSWER_BYTES_MAX);
+            TsoResponse answer = TsoResponse.parseFrom(out.nioBuffer());
+            assertEquals(request.getHeader().getClusterId(), answer.getHeader().getClusterId());
+            assertEquals(request.getCount(), answer.getCount());
+            assertEquals(timestamp, TimestampMessages.of(answer.getTimestamp()));
+        }
+    }
+
+    @Test
+    void otherMessagesAreLeftToOthers() {
+        assertFalse(read(request().toBuilder().setDcLocation("dc-1").build().toByteArray()));
+        for (int i = 0; i < MESSAGES; i++) {
+            byte[] bytes = request().toByteArray();
+            byte[] broken = new byte[random.nextInt(bytes.length + 1)];
+            System.arraycopy(bytes, 0, broken, 0, broken.length);
+            if (broken.length > 0) {
+                broken[random.nextInt(broken.length)] = (byte) random.nextInt();
+            }
+            boolean valid = parses(broken);
+            // It may be more careful than protocol buffers, never less.
+            assertTrue(!read(broken) || valid);
+        }
+    }
+
+    private static boolean parses(byte[] bytes) {
+        try {
+            TsoRequest.parseFrom(bytes);
+            return true;
+        } catch (com.google.protobuf.InvalidProtocolBufferException e) {
+            // Text that is no UTF-8 is of no interest for a timestamp.
+            return e.getMessage().contains("UTF-8");
+        }
+    }
+}

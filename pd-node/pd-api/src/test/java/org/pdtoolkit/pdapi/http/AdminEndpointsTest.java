@@ -1,0 +1,261 @@
+package org.pdtoolkit.pdapi.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionRequests;
+import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.cluster.rule.RuleRequests;
+import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreRecords;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.AdapterTimer;
+import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
+import org.pdtoolkit.pdapi.http.operator.TimedEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
+import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.wire.metapb.NodeState;
+import org.pdtoolkit.wire.metapb.Store;
+
+/** What is scheduled, and how, over HTTP; the answers are recorded ones of PD. */
+class AdminEndpointsTest {
+    private static final long NOW = 1_700_000_000_000L;
+
+    private final ScriptedPlacement placement = new ScriptedPlacement();
+    private final ScriptedScheduling cluster =
+            new ScriptedScheduling(
+                    new ConfigRecords(),
+                    new StoreRecords(),
+                    new RuleRecords(),
+                    new SchedulerRecords(),
+                    new LabelRecords(() -> NOW));
+    private final AdapterTimer timer = new AdapterTimer();
+    private final Router router = new Router();
+
+    @BeforeEach
+    void open() {
+        placement.bootstrapped = true;
+        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        for (long id = 1; id <= 3; id++) {
+            Store store =
+                    Store.newBuilder()
+                            .setId(id)
+                            .setAddress("127.0.0.1:" + id)
+                            .setVersion("8.5.0")
+                            .setNodeState(NodeState.Serving)
+                            .setLastHeartbeat(System.currentTimeMillis() * 1_000_000)
+                            .build();
+            cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+        }
+        Peer leader = new Peer(11, 2, PeerRole.VOTER, false);
+        List<Peer> peers = List.of(leader, new Peer(12, 3, PeerRole.VOTER, false));
+        cluster.report(Region.builder(117).peers(peers).leader(leader).reported(true).build());
+        StoreDirectory stores = new StoreDirectory(cluster);
+        StoreChanges changes = new StoreChanges(cluster, stores);
+        new StoreEndpoints(placement, cluster, stores, changes, () -> NOW * 1_000_000)
+                .addTo(router);
+        new RuleEndpoints(placement, cluster, new RuleRequests(cluster, () -> NOW)).addTo(router);
+        new LabelEndpoints(placement, cluster, () -> NOW).addTo(router);
+        RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
+        new RegionWorkEndpoints(placement, cluster, requests).addTo(router);
+        new TimedEndpoints(placement, cluster, () -> NOW, () -> 0).addTo(router);
+        new SchedulerConfigEndpoints(cluster).addTo(router);
+    }
+
+    @AfterEach
+    void close() {
+        timer.close();
+    }
+
+    private String answer(String method, String path, String body) {
+        HttpCall call =
+                new HttpCall(
+                        method,
+                        "/pd/api/v1" + path,
+                        List.of(),
+                        body.getBytes(StandardCharsets.UTF_8),
+                        new InetSocketAddress(0),
+                        new CompletableFuture<>());
+        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
+    }
+
+    private void answers(String request, String body, String answer) {
+        String[] parts = request.split(" ");
+        String actual = answer(parts[0], parts[1], body);
+        assertEquals(answer, actual.replaceAll("\\n *", ""), request + " " + body);
+    }
+
+    @Test
+    void storesAreLabelledAndWeighed() {
+        answers("POST /store/1/label", "{\"disk\":\"x\"}", "200 \"The store's label is updated.\"");
+        answers("DELETE /store/1/label", "\"d\"", "500 \"the label key d does not exist\"");
+        answers(
+                "POST /store/99/label",
+                "{\"a\":\"b\"}",
+                "500 \"[PD:cluster:ErrInvalidStoreID]invalid store id 99, not found\"");
+        answers(
+                "POST /store/1/weight",
+                "{\"leader\":2,\"region\":3}",
+                "200 \"The store's weight is updated.\"");
+        answers(
+                "POST /store/99/weight",
+                "{\"leader\":1,\"region\":1}",
+                "500 \"[PD:core:ErrStoreNotFound]store 99 not found\"");
+    }
+
+    @Test
+    void theListOfSchedulersWaitsForFirstReportsButNotForEver() {
+        cluster.report(Region.builder(118).span(new KeySpan(Bytes.utf8("k"), Bytes.EMPTY)).build());
+        long begin = System.nanoTime();
+        String list = answer("GET", "/schedulers", "");
+        assertTrue(System.nanoTime() - begin >= 300_000_000L, "it did not wait");
+        assertTrue(list.contains("balance-leader-scheduler"), list);
+    }
+
+    @Test
+    void operatorsAreStartedAndCancelled() {
+        String missing = "500 \"[PD:operator:ErrOperatorNotFound]operator not found\"";
+        String transfer = "{\"name\":\"transfer-leader\",\"region_id\":117,\"to_store_id\":";
+        answers("GET /operators", "", "200 []");
+        answers("GET /operators?kind=leader", "", "200 null");
+        answers("GET /operators/117", "", missing);
+        answers("POST /operators", transfer + "1}", "500 \"region has no voter in store 1\"");
+        answers("POST /operators", transfer + "3}", "200 \"The operator is created.\"");
+        answers("DELETE /operators/117", "", "200 \"The pending operator is canceled.\"");
+        answers("DELETE /operators/117", "", missing);
+    }
+
+    @Test
+    void rulesAndLabelsAreChecked() {
+        String rule = "{\"group_id\":\"g1\",\"id\":\"r9\",\"role\":\"boss\",\"count\":1}";
+        answers(
+                "POST /config/rule",
+                rule,
+                "400 \"[PD:placement:ErrRuleContent]invalid rule content, invalid role boss\"");
+        answers("GET /region/id/117/label/nosuch", "", "200 \"\"");
+        answers(
+                "POST /config/region-label/rule",
+                "{\"id\":\"\",\"labels\":[{\"key\":\"k\",\"value\":\"v\"}]}",
+                "400 \"[PD:region:ErrRegionRuleContent]invalid region rule content,"
+                        + " empty rule id\"");
+    }
+
+    @Test
+    void withoutPlacementRulesNoBodyIsLookedAt() {
+        String off =
+                "412 \"[PD:placement:ErrPlacementDisabled]placement rules feature is disabled\"";
+        cluster.scheduling
+                .cluster()
+                .settings(
+                        cluster.scheduling
+                                .cluster()
+                                .settings()
+                                .with(Setting.ENABLE_PLACEMENT_RULES, false));
+        for (String page :
+                List.of(
+                        "rule",
+                        "rules",
+                        "rules/batch",
+                        "rule_group",
+                        "placement-rule",
+                        "placement-rule/b")) {
+            answers("POST /config/" + page, "x", off);
+        }
+    }
+
+    @Test
+    void whatIsNullCountsAsEmpty() {
+        answers(
+                "DELETE /store/1/label",
+                "null",
+                "400 {\"code\": \"input\",\"msg\": \" does not match format"
+                        + " \\\"^[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?$\\\"\","
+                        + "\"data\": {}}");
+        answers(
+                "POST /operators",
+                "{\"name\":\"scatter-regions\",\"start_key\":\"zz\"}",
+                "400 \"region_ids is invalid\"");
+    }
+
+    @Test
+    void hotRegionsAndRangesHaveSchedulersOfTheirOwn() {
+        String config = "/scheduler-config/grant-hot-region-scheduler/config";
+        answers(
+                "POST /schedulers",
+                "{\"name\":\"grant-hot-region-scheduler\",\"store-leader-id\":\"1\","
+                        + "\"store-id\":\"2\"}",
+                "400 \"balance-hot-region-scheduler is running, please remove it first\"");
+        answers(
+                "DELETE /schedulers/balance-hot-region-scheduler",
+                "",
+                "200 \"The scheduler is removed.\"");
+        answers(
+                "POST /schedulers",
+                "{\"name\":\"grant-hot-region-scheduler\",\"store-leader-id\":\"1\","
+                        + "\"store-id\":\"2\"}",
+                "200 \"The scheduler is created.\"");
+        answers(
+                "GET /scheduler-config/grant-hot-region-scheduler/list",
+                "",
+                "200 {\"store-id\": [2,1],\"store-leader-id\": 1}");
+        answers(
+                "POST " + config,
+                "{\"store-leader-id\":\"x\",\"store-id\":\"2\"}",
+                "400 {\"class\": 0,\"code\": 0,\"message\": \"invalid data, must 8 bytes, but"
+                        + " %d\",\"rfccode\": \"PD:typeutil:ErrBytesToUint64\"}");
+
+        String job = "\"rule\":\"leader-scatter\",\"start-key\":\"a,c\",\"end-key\":\"b,d\"";
+        answers(
+                "POST /schedulers",
+                "{\"name\":\"balance-range-scheduler\"," + job + ",\"engine\":\"tikv\"}",
+                "400 \"[PD:apiutil:ErrOptionNotExist]the option alias does not exist\"");
+        String range = "{\"name\":\"balance-range-scheduler\",\"engine\":\"tikv\"," + job;
+        answers(
+                "POST /schedulers",
+                range + ",\"alias\":\"t\",\"timeout\":5}",
+                "400 \"[PD:apiutil:ErrOptionTypeInvalid]the type of option timeout is invalid\"");
+        answers(
+                "POST /schedulers",
+                range.replace("b,d", "b") + ",\"alias\":\"t\"}",
+                "400 \"[PD:common:ErrInvalidArgument]invalid argument for a,c: b\"");
+        answers(
+                "POST /schedulers",
+                range + ",\"alias\":\"t\"}",
+                "200 \"The scheduler is created.\"");
+        answers("POST /schedulers", range + ",\"alias\":\"u\"}", "200 null");
+        String jobs = "/scheduler-config/balance-range-scheduler/job";
+        answers("PUT " + jobs, range + ",\"alias\":\"u\"}", "400 \"job already exists\"");
+        answers("DELETE " + jobs, "", "400 \"job-id is required\"");
+        answers("DELETE " + jobs + "?job-id=x", "", "400 \"invalid job-id\"");
+        answers("DELETE " + jobs + "?job-id=1", "", "200 null");
+        String shown = answer("GET", "/scheduler-config/balance-range-scheduler/list", "");
+        assertEquals(2, shown.split("\"job-id\"").length - 1, shown);
+        assertTrue(shown.contains("\"status\": \"cancelled\""), shown);
+    }
+}

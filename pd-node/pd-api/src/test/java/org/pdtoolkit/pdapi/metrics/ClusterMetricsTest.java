@@ -1,0 +1,160 @@
+package org.pdtoolkit.pdapi.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.support.MetricText;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.operator.Orders;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.schedule.scheduler.Scatter;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/** Three stores, of which the third holds nothing, and a region with peers on the first two. */
+class ClusterMetricsTest {
+    private static final long GIB = 1L << 30;
+
+    private final MetricRegistry registry = new MetricRegistry();
+    private final ScriptedScheduling scheduling = new ScriptedScheduling();
+    private final Cluster cluster = scheduling.scheduling.cluster();
+    private final ClusterMetrics metrics =
+            new ClusterMetrics(registry, scheduling, (work, answer) -> work.run(), () -> 0);
+
+    @BeforeEach
+    void begin() {
+        metrics.begun(scheduling.scheduling);
+        cluster.now(1_000);
+        for (long id = 1; id <= 3; id++) {
+            Map<String, String> labels = id == 3 ? Map.of("engine", "tiflash") : Map.of();
+            Store store = new Store(StoreInfo.of(id, "tikv" + id, labels));
+            store.heartbeat(StoreStats.ofSpace(100 * GIB, 90 * GIB, 10 * GIB), cluster.now());
+            cluster.stores().put(store);
+        }
+        report(new Epoch(1, 1), Peer.voter(11, 1));
+    }
+
+    private void report(Epoch epoch, Peer leader) {
+        scheduling.report(
+                Region.builder(7)
+                        .epoch(epoch)
+                        .peers(List.of(Peer.voter(11, 1), Peer.voter(12, 2)))
+                        .leader(leader)
+                        .flow(RegionFlow.ofSize(64, 1_000))
+                        .reported(true)
+                        .build());
+    }
+
+    private Map<String, Double> scrape() {
+        assertTrue(metrics.read().isDone());
+        return MetricText.read(registry.scrape());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            quoteCharacter = '\'',
+            textBlock =
+                    """
+            FIGURE | VALUE
+            pd_cluster_status{engine="tikv",store="1",type="store_up_count"} | 1
+            pd_cluster_status{engine="tikv",store="1",type="store_down_count"} | 0
+            pd_cluster_status{engine="tiflash",store="3",type="store_serving_count"} | 1
+            pd_cluster_status{engine="tikv",store="2",type="storage_size"} | 10737418240
+            pd_cluster_status{engine="tikv",store="2",type="region_count"} | 1
+            pd_scheduler_store_status{address="tikv1",store="1",type="leader_count"} | 1
+            pd_scheduler_store_status{address="tikv1",store="1",type="region_size"} | 64
+            pd_regions_status{type="miss-peer-region-count"} | 1
+            pd_regions_status{type="miss_peer_region_count"} | 1
+            pd_regions_status{type="empty-region-count"} | 0
+            pd_regions_offline_status{type="offline-peer-region-count"} | 0
+            pd_regions_label_level{type="none"} | 1
+            pd_config_status{type="leader-schedule-limit"} | 4
+            pd_config_status{type="enable-makeup-replica"} | 1
+            pd_config_status{type="region-max-size"} | 144
+            pd_cluster_store_limit{store="1",type="add-peer"} | 15
+            pd_scheduler_status{kind="balance-region-scheduler",type="allow"} | 1
+            pd_checker_region_list{type="priority_list"} | 0
+            pd_rule_manager_status{type="rule_count"} | 1
+            pd_scheduling_allowance_status{kind="halt-scheduling"} | 0
+            pd_scheduler_hot_peers_summary{store="tikv",type="exp-byte-rate-read-leader"} | 0
+            """)
+    void dashboardsFindTheStateOfTheCluster(String figure, double value) {
+        assertEquals(value, scrape().get(figure));
+    }
+
+    @Test
+    void operatorsAreCountedByWhatBecomesOfThem() {
+        Region region = cluster.regions().get(7);
+        Operator operator = Orders.transferLeader(cluster, region, "balance-leader-scheduler", 2);
+        assertTrue(scheduling.scheduling.operators().add(operator));
+        cluster.now(4_000);
+        report(new Epoch(1, 1), Peer.voter(12, 2));
+        Map<String, Double> figures = scrape();
+        String type = "type=\"balance-leader-scheduler\"";
+        for (String event : List.of("start", "create", "finish", "remove")) {
+            String name = "pd_schedule_operators_count{" + type + ",event=\"" + event + "\"}";
+            assertEquals(1, figures.get(name), event);
+        }
+        String took = "pd_schedule_finish_operators_duration_seconds";
+        assertEquals(3, figures.get(took + "_sum{" + type + "}"));
+        assertEquals(0, figures.get(took + "_bucket{" + type + ",le=\"2\"}"));
+        assertEquals(1, figures.get(took + "_bucket{" + type + ",le=\"4\"}"));
+        String step = "pd_schedule_finish_operator_steps_duration_seconds_count";
+        assertEquals(1, figures.get(step + "{type=\"TransferLeader\"}"));
+        String direction = "pd_scheduler_balance_direction{" + type;
+        assertEquals(1, figures.get(direction + ",store=\"1\",direction=\"out\"}"));
+        assertEquals(1, figures.get(direction + ",store=\"2\",direction=\"in\"}"));
+    }
+
+    @Test
+    void scatteredRegionsAreCountedByTheirEnd() {
+        Scatter scatter = scheduling.scheduling.scatter();
+        Region region = cluster.regions().get(7);
+        assertThrows(OperatorRefused.class, () -> scatter.scatter(region, "", false));
+        Map<String, Double> figures = scrape();
+        String counts = "pd_schedule_scatter_operators_count{type=\"skip\",event=";
+        assertEquals(1, figures.get(counts + "\"not-replicated\"}"));
+    }
+
+    @Test
+    void checkersAndSchedulersTellWhatTheyLeft() {
+        for (int second = 1; second < 400; second++) {
+            cluster.now(1_000 + second * 1_000);
+            cluster.stores().all().forEach(store -> store.heartbeat(store.stats(), cluster.now()));
+            scheduling.scheduling.tick(cluster.now(), () -> false);
+        }
+        Map<String, Double> figures = scrape();
+        assertTrue(figures.get("pd_checker_event_count{type=\"rule_checker\",name=\"check\"}") > 0);
+        String scheduler = "{type=\"balance-region-scheduler\",name=\"schedule\"}";
+        assertTrue(figures.get("pd_scheduler_event_count" + scheduler) > 0);
+        assertTrue(
+                figures.keySet().stream()
+                        .anyMatch(name -> name.startsWith("pd_schedule_target_filter{")));
+    }
+
+    @Test
+    void aMemberThatDoesNotLeadShowsNoState() {
+        scrape();
+        metrics.ended();
+        assertFalse(registry.scrape().contains("pd_cluster_status"));
+        assertFalse(registry.scrape().contains("pd_regions_status"));
+    }
+}

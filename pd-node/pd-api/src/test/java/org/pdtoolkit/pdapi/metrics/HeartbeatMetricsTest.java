@@ -1,0 +1,67 @@
+package org.pdtoolkit.pdapi.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.support.MetricText;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+
+class HeartbeatMetricsTest {
+    private static final String STORE = "address=\"host1\",store=\"1\"";
+
+    private final MetricRegistry registry = new MetricRegistry();
+    private final HeartbeatMetrics metrics = new HeartbeatMetrics(registry, id -> "host" + id);
+
+    private static Region region(long version) {
+        Peer peer = Peer.voter(11, 1);
+        return Region.builder(7)
+                .epoch(new Epoch(version, 1))
+                .peers(List.of(peer))
+                .leader(peer)
+                .reported(true)
+                .build();
+    }
+
+    @Test
+    void reportsAndMessagesAreCountedByStore() {
+        ScriptedScheduling cluster = new ScriptedScheduling();
+        cluster.listener = metrics::reported;
+        cluster.report(region(5));
+        cluster.report(region(5));
+        cluster.report(region(4));
+        metrics.handled(List.of(region(5), region(5)), 2_000_000);
+        metrics.sent(1, true);
+        metrics.sent(1, false);
+        metrics.answered(1, 3_000_000);
+        metrics.bucketsReported(1, true, 60_000);
+        metrics.bucketsReported(0, false, 60_000);
+        Map<String, Double> figures = MetricText.read(registry.scrape());
+        String reports = "pd_scheduler_region_heartbeat{" + STORE + ",type=\"report\",status=";
+        assertEquals(2, figures.get(reports + "\"ok\"}"));
+        assertEquals(1, figures.get(reports + "\"err\"}"));
+        assertEquals(1, figures.get("pd_cluster_region_event{event=\"update_kv\"}"));
+        String messages = "pd_hbstream_region_message{" + STORE + ",type=\"push\",status=";
+        assertEquals(1, figures.get(messages + "\"ok\"}"));
+        assertEquals(1, figures.get(messages + "\"err\"}"));
+        String handling = "pd_scheduler_handle_region_heartbeat_duration_seconds";
+        assertEquals(0.002, figures.get(handling + "_sum{" + STORE + "}"));
+        assertEquals(2, figures.get(handling + "_count{" + STORE + "}"));
+        String answers = "pd_scheduler_handle_store_heartbeat_duration_seconds_count{";
+        assertEquals(1, figures.get(answers + STORE + "}"));
+        String buckets = "pd_server_bucket_report{";
+        assertEquals(1, figures.get(buckets + STORE + ",type=\"report\",status=\"recv\"}"));
+        assertEquals(1, figures.get(buckets + STORE + ",type=\"report\",status=\"ok\"}"));
+        String unknown = "address=\"\",store=\"\",type=\"report\",status=";
+        assertEquals(1, figures.get(buckets + unknown + "\"err\"}"));
+        String interval = "pd_server_bucket_report_interval_seconds";
+        assertEquals(60, figures.get(interval + "_sum{" + STORE + "}"));
+        assertEquals(0, figures.get(interval + "_bucket{" + STORE + ",le=\"30\"}"));
+        assertEquals(1, figures.get(interval + "_bucket{" + STORE + ",le=\"60\"}"));
+    }
+}

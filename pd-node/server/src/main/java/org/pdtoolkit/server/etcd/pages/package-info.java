@@ -1,5 +1,0 @@
-/**
- * The HTTP pages of etcd: health, version and metrics. Start with {@link
- * org.pdtoolkit.server.etcd.pages.EtcdPages}.
- */
-package org.pdtoolkit.server.etcd.pages;

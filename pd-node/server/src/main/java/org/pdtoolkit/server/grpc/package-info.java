@@ -1,2 +1,0 @@
-/** What gRPC services share: how calls end, and connections to the other members. */
-package org.pdtoolkit.server.grpc;

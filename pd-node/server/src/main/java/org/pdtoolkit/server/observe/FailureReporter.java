@@ -1,0 +1,53 @@
+package org.pdtoolkit.server.observe;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.schedule.cluster.Failures;
+
+/**
+ * Logs and counts the failures that the running cluster contains.
+ *
+ * <p>Thread: "regions"; {@link #invalidRecords} on any.
+ */
+public final class FailureReporter implements Failures.Listener {
+    private static final Logger LOG = LogManager.getLogger(FailureReporter.class);
+
+    /** Invalid records beyond this number are counted but not logged. */
+    private static final int LOGGED_MAX = 100;
+
+    private final AtomicInteger invalidRecords = new AtomicInteger();
+
+    @Override
+    public void onFailure(String source, Throwable cause) {
+        FailureLog.record(source, cause);
+    }
+
+    @Override
+    public void onInvalidRecord(Failures.InvalidRecord record) {
+        if (invalidRecords.incrementAndGet() <= LOGGED_MAX) {
+            LOG.error(
+                    "invalid stored record, run 'pdctl doctor' for the next step: path={}"
+                            + " blocks-scheduling={} reason={}",
+                    record.path(),
+                    record.blocksScheduling(),
+                    record.reason());
+        }
+    }
+
+    @Override
+    public void onCorrected(Failures.InvalidRecord record) {
+        invalidRecords.decrementAndGet();
+    }
+
+    /** Resets the count at the end of a term: only the leader reads the records. */
+    public void reset() {
+        invalidRecords.set(0);
+    }
+
+    /** Returns how many records are marked invalid. */
+    public int invalidRecords() {
+        return invalidRecords.get();
+    }
+}

@@ -1,7 +1,0 @@
-package org.pdtoolkit.server.pd.grpc;
-
-/** The gRPC calls of one noun: members, ids, timestamps. */
-public interface PdCalls {
-    /** Adds them; each method of a service is added once. */
-    void addTo(PdCallTable table);
-}

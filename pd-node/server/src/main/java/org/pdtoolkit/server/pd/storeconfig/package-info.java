@@ -1,2 +1,0 @@
-/** Reads TiKV's configuration from the stores' status servers, stores it and applies it. */
-package org.pdtoolkit.server.pd.storeconfig;

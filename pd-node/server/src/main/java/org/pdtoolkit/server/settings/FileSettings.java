@@ -1,0 +1,252 @@
+package org.pdtoolkit.server.settings;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.ValueRange;
+import org.pdtoolkit.cluster.settings.BadValue;
+import org.pdtoolkit.cluster.settings.ConfigChecks;
+import org.pdtoolkit.cluster.settings.ConfigEdit;
+import org.pdtoolkit.cluster.settings.ConfigItems;
+import org.pdtoolkit.cluster.settings.ValueForm;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.Suggestion;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.wire.Refusal;
+
+/**
+ * The replicated settings in a configuration file, which are the initial values of a new cluster.
+ * They pass the same checks as a request; a value that fails is left out and listed as a problem.
+ *
+ * <p>Source: the methods {@code Adjust} of PD's configuration structs. Thread: safe, immutable.
+ */
+public final class FileSettings {
+    private static final String SCHEDULERS = "schedule.schedulers";
+    private static final String BALANCE_RATE = "schedule.store-balance-rate";
+    private static final String STORE_LIMIT = "schedule.store-limit";
+    private static final String GROUPS = "keyspace.meta-service-groups";
+    private static final String DISABLE = "schedule.disable-";
+
+    /** PD replaces a zero in these keys with the default. */
+    private static final Set<String> ZERO_MEANS_DEFAULT =
+            Set.of(
+                    "schedule.split-merge-interval",
+                    "schedule.switch-witness-interval",
+                    "schedule.patrol-region-interval",
+                    "schedule.max-store-down-time",
+                    "schedule.hot-regions-write-interval",
+                    "schedule.low-space-ratio",
+                    "schedule.high-space-ratio",
+                    "replication.max-replicas",
+                    "pd-server.max-gap-reset-ts");
+
+    /** PD moves a number outside the range of these keys to the nearest bound. */
+    private static final Set<String> CLAMPED =
+            Set.of(
+                    "pd-server.server-memory-limit",
+                    "pd-server.server-memory-limit-gc-trigger",
+                    "pd-server.gc-tuner-threshold");
+
+    private final List<Row> given = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private ConfigDocument document = ConfigDocument.EMPTY;
+
+    /**
+     * @param keys see {@link org.pdtoolkit.config.NodeConfig#clusterSettings}
+     */
+    public FileSettings(Map<String, Object> keys) {
+        Map<String, Map<String, Object>> sections = new TreeMap<>();
+        renamed(keys)
+                .forEach(
+                        (key, value) ->
+                                sections.computeIfAbsent(
+                                                key.split("\\.")[0], name -> new LinkedHashMap<>())
+                                        .put(key, value));
+        sections.forEach(this::applySection);
+    }
+
+    /** Loads a node's configuration, and checks the replicated settings in its file too. */
+    public static LoadResult load(String[] args, Map<String, String> environment) {
+        return ConfigLoader.load(
+                args,
+                environment,
+                (keys, problems, warnings) -> {
+                    FileSettings settings = new FileSettings(keys);
+                    problems.addAll(settings.problems);
+                    warnings.addAll(settings.warnings);
+                });
+    }
+
+    /** Returns the valid settings, including those of the controller. */
+    ConfigDocument document() {
+        return document;
+    }
+
+    boolean isEmpty() {
+        return given.isEmpty();
+    }
+
+    /** Describes each setting of the file that has another value in {@code stored}. */
+    List<String> differences(ConfigDocument stored) {
+        return given.stream()
+                .filter(row -> !ConfigEdit.same(document.value(row), stored.value(row)))
+                .map(
+                        row ->
+                                "%s is %s in the file but %s in the cluster"
+                                        .formatted(
+                                                row.path(),
+                                                ValueRange.shown(document.value(row)),
+                                                ValueRange.shown(stored.value(row))))
+                .toList();
+    }
+
+    /** Maps the file's keys to the paths of {@link ConfigTable}, and rebuilds the two maps. */
+    private Map<String, Object> renamed(Map<String, Object> keys) {
+        Map<String, Object> values = new LinkedHashMap<>(keys);
+        Map<String, Map<String, Object>> limits = new LinkedHashMap<>();
+        Map<String, Object> groups = new LinkedHashMap<>();
+        for (String key : keys.keySet()) {
+            int dot = key.lastIndexOf('.');
+            if (key.equals(SCHEDULERS)) {
+                values.put(SCHEDULERS + "-v2", knownSchedulers(values.remove(key)));
+            } else if (key.equals(BALANCE_RATE)) {
+                Object rate = values.remove(key);
+                if (!isZero(rate)) {
+                    values.putIfAbsent("schedule.default-store-limit.add-peer", rate);
+                    values.putIfAbsent("schedule.default-store-limit.remove-peer", rate);
+                }
+            } else if (key.startsWith(DISABLE) && ConfigTable.row(key) != null) {
+                invert(key, values);
+            } else if (key.startsWith(STORE_LIMIT + ".") && dot > STORE_LIMIT.length()) {
+                limits.computeIfAbsent(
+                                key.substring(STORE_LIMIT.length() + 1, dot),
+                                id -> new LinkedHashMap<>())
+                        .put(key.substring(dot + 1), values.remove(key));
+                values.put(STORE_LIMIT, limits);
+            } else if (key.startsWith(GROUPS + ".")) {
+                groups.put(key.substring(GROUPS.length() + 1).strip(), values.remove(key));
+                values.put(GROUPS, groups);
+            }
+        }
+        return values;
+    }
+
+    /** Turns a deprecated {@code disable-x} into {@code enable-x}. */
+    private void invert(String key, Map<String, Object> values) {
+        String enable = "schedule.enable-" + key.substring(DISABLE.length());
+        String disabled = String.valueOf(values.remove(key));
+        if (!disabled.equals("true") && !disabled.equals("false")) {
+            problems.add(key + ": expected true or false");
+        } else if (disabled.equals(String.valueOf(values.get(enable)))) {
+            problems.add(key + " contradicts " + enable + "; remove the former");
+        } else {
+            values.putIfAbsent(enable, disabled.equals("false"));
+        }
+    }
+
+    /** PD starts with a scheduler that it does not know, such as one of an older version. */
+    private Object knownSchedulers(Object list) {
+        if (!(list instanceof List<?> items)) {
+            return list;
+        }
+        List<Object> known = new ArrayList<>();
+        for (Object item : items) {
+            if (item instanceof Map<?, ?> fields
+                    && fields.get("type") instanceof String type
+                    && SchedulerType.ofListed(type).isEmpty()) {
+                warnings.add(
+                        SCHEDULERS + ": unknown type " + ValueRange.shown(type) + " is skipped");
+            } else {
+                known.add(item);
+            }
+        }
+        return known.isEmpty() ? null : known;
+    }
+
+    private void applySection(String section, Map<String, Object> values) {
+        ConfigDocument before = document;
+        int givenBefore = given.size();
+        values.forEach(this::apply);
+        try {
+            ConfigChecks.check(before, document);
+        } catch (Refusal e) {
+            problems.add("[" + section + "]: " + e.getMessage());
+            document = before;
+            given.subList(givenBefore, given.size()).clear();
+        }
+    }
+
+    private void apply(String key, Object value) {
+        Row row = ConfigTable.row(key);
+        if (row == null) {
+            List<String> known = ConfigTable.rows().stream().map(Row::path).toList();
+            warnings.add("unknown key " + key + Suggestion.of(key, known));
+        } else if (ZERO_MEANS_DEFAULT.contains(key) && isZero(value)) {
+            warnings.add(
+                    key
+                            + " is 0, which in a file means the default, "
+                            + row.standard()
+                            + ", as in PD");
+        } else if (value != null && !value.equals("")) {
+            set(row, jsonForm(row, value));
+        }
+    }
+
+    private void set(Row row, Object json) {
+        try {
+            if (row.path().equals("pd-server.dashboard-address") && json instanceof String url) {
+                ConfigItems.checkDashboard(url);
+            }
+            document = ConfigEdit.set(document, row, json);
+            given.add(row);
+        } catch (Refusal | BadValue e) {
+            boolean explained = e instanceof Refusal && row.range().contains(json);
+            problems.add(
+                    explained
+                            ? row.path() + ": " + e.getMessage()
+                            : row.range().violation(row.path(), json));
+        }
+    }
+
+    /**
+     * The API quotes booleans and joins lists with commas; TOML has types for both. Templates quote
+     * numbers.
+     */
+    private Object jsonForm(Row row, Object value) {
+        if (CLAMPED.contains(row.path())
+                && value instanceof Number
+                && !row.range().contains(value)) {
+            Object nearest = row.range().nearest().apply(value);
+            warnings.add(row.range().violation(row.path(), value) + "; " + nearest + " is used");
+            return nearest;
+        }
+        return switch (ValueForm.of(row.type())) {
+            case SWITCH -> value instanceof Boolean ? value.toString() : value;
+            case UINT64, INT64, INT, FLOAT64 ->
+                    value instanceof String text && text.matches("\\d{1,19}(\\.\\d{1,19})?")
+                            ? new BigDecimal(text)
+                            : value;
+            case TIME -> value instanceof Number ? value.toString() : value;
+            case WORDS ->
+                    value instanceof List<?> words
+                            ? String.join(",", words.stream().map(String::valueOf).toList())
+                            : value;
+            default -> value;
+        };
+    }
+
+    private static boolean isZero(Object value) {
+        return value instanceof Number number
+                ? number.doubleValue() == 0
+                : String.valueOf(value).matches("0+(\\.0*)?[a-zµ]{0,2}");
+    }
+}

@@ -1,0 +1,227 @@
+package org.pdtoolkit.server.settings;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.schedule.option.Setting;
+
+/**
+ * Stores the settings of the configuration file as those of a new cluster, before the leader
+ * serves.
+ *
+ * <p>As in PD, each new leader applies its own file until the cluster is bootstrapped or a setting
+ * is changed through the API; from then on the stored values win. The controller's record is
+ * written once, by the first leader.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class SettingsSeed implements Duty {
+    private static final Logger LOG = LogManager.getLogger(SettingsSeed.class);
+
+    /** Written together with the seeded settings: equal revisions mean that they are unchanged. */
+    private static final String SEEDED = "config_seeded";
+
+    private static final long RETRY_MILLIS = 500;
+
+    private final ReplicatedKv kv;
+    private final Function<String, Bytes> keys;
+    private final FileSettings file;
+
+    private volatile ConfigDocument initial = ConfigDocument.EMPTY;
+
+    /** The records that decide whether to seed; null for one that is absent. */
+    private record Stored(KeyValue cluster, KeyValue config, KeyValue seeded, KeyValue controller) {
+        boolean isNew() {
+            return cluster == null
+                    && (config == null
+                            || (seeded != null && seeded.modRevision() == config.modRevision()));
+        }
+
+        ConfigDocument document() {
+            return ConfigDocument.of(config == null ? null : config.value());
+        }
+
+        ConfigDocument withController() {
+            String section = ControllerSettings.SECTION;
+            return document().with(ControllerSettings.document(controller).get(section), section);
+        }
+    }
+
+    /**
+     * @param keys maps a path to its key below {@code /pd/<cluster id>/}
+     */
+    public SettingsSeed(ReplicatedKv kv, Function<String, Bytes> keys, FileSettings file) {
+        this.kv = kv;
+        this.keys = keys;
+        this.file = file;
+    }
+
+    /** Returns {@code max-replicas} of a cluster that this leader is about to bootstrap. */
+    public int maxReplicas() {
+        return (int) initial.settings().count(Setting.MAX_REPLICAS);
+    }
+
+    @Override
+    public String name() {
+        return "initial settings";
+    }
+
+    @Override
+    public void enter(Term term, Consumer<String> done) {
+        var unused =
+                seed(term.guard())
+                        .whenComplete(
+                                (written, failure) ->
+                                        done.accept(
+                                                failure == null
+                                                        ? null
+                                                        : KvException.unwrapped(failure)
+                                                                .toString()));
+    }
+
+    @Override
+    public void leave() {
+        // Nothing belongs to the term.
+    }
+
+    /**
+     * @param guard holds while this member leads
+     */
+    CompletableFuture<Void> seed(List<Compare> guard) {
+        // The writes of earlier leaders are applied here, so a local read suffices.
+        return read(true).thenCompose(stored -> write(guard, writes(stored)));
+    }
+
+    private List<Op> writes(Stored stored) {
+        List<Op> writes = new ArrayList<>();
+        if (stored.controller() == null) {
+            // The file of a cluster that is already running does not apply.
+            ConfigDocument source =
+                    stored.cluster() == null ? file.document() : ConfigDocument.EMPTY;
+            writes.add(Op.Put.of(ControllerSettings.KEY, ControllerSettings.encode(source)));
+        } else {
+            ControllerSettings.document(stored.controller())
+                    .problems()
+                    .forEach(problem -> LOG.warn("invalid setting: {}", problem));
+        }
+        if (stored.cluster() != null) {
+            return writes;
+        }
+        initial =
+                stored.isNew()
+                        ? file.document().with((Object) null, ControllerSettings.SECTION)
+                        : stored.document();
+        Bytes record = initial.encode();
+        if (!record.equals(stored.document().encode())) {
+            LOG.info("initial settings from the configuration file: {}", record.toUtf8());
+            writes.add(Op.Put.of(keys.apply(Records.CONFIG), record));
+            writes.add(Op.Put.of(keys.apply(SEEDED), Bytes.utf8("true")));
+        }
+        return writes;
+    }
+
+    private CompletableFuture<Void> write(List<Compare> guard, List<Op> writes) {
+        if (writes.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return kv.txn(Op.Txn.when(guard, writes))
+                .thenAccept(
+                        result -> {
+                            if (!result.succeeded()) {
+                                throw new PlacementException(
+                                        PlacementError.NOT_LEADER_ANYMORE, "another member leads");
+                            }
+                        });
+    }
+
+    /**
+     * Logs the settings of the file that differ from the cluster's, once those can be read and are
+     * final. Works on any member.
+     *
+     * @param clusterKnown whether the cluster id, which is part of the keys, is known
+     */
+    public void logDifferences(BooleanSupplier clusterKnown, ScheduledExecutorService timer) {
+        if (file.isEmpty()) {
+            return;
+        }
+        CompletableFuture<Optional<List<String>>> found =
+                clusterKnown.getAsBoolean()
+                        ? differences().exceptionally(noQuorum -> Optional.empty())
+                        : CompletableFuture.completedFuture(Optional.empty());
+        Runnable retry = () -> logDifferences(clusterKnown, timer);
+        var unused =
+                found.thenAccept(
+                        lines -> {
+                            if (lines.isPresent()) {
+                                lines.get().forEach(SettingsSeed::logDifference);
+                            } else {
+                                var unusedRetry =
+                                        timer.schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                            }
+                        });
+    }
+
+    private static void logDifference(String difference) {
+        LOG.warn(
+                "configuration: {}; the stored value applies, 'pdctl config set' changes it",
+                difference);
+    }
+
+    /** Empty while a leader may still replace the stored settings with those of its file. */
+    CompletableFuture<Optional<List<String>>> differences() {
+        return read(false)
+                .thenApply(
+                        stored -> {
+                            List<String> found = file.differences(stored.withController());
+                            return stored.isNew() && !found.isEmpty()
+                                    ? Optional.empty()
+                                    : Optional.of(found);
+                        });
+    }
+
+    private CompletableFuture<Stored> read(boolean local) {
+        List<Op> reads = new ArrayList<>();
+        for (Bytes key :
+                List.of(
+                        keys.apply(Records.CLUSTER),
+                        keys.apply(Records.CONFIG),
+                        keys.apply(SEEDED),
+                        ControllerSettings.KEY)) {
+            reads.add(local ? Op.Range.of(key).asSerializable() : Op.Range.of(key));
+        }
+        return kv.txn(Op.Txn.when(List.of(), reads))
+                .thenApply(
+                        found ->
+                                new Stored(
+                                        pair(found, 0),
+                                        pair(found, 1),
+                                        pair(found, 2),
+                                        pair(found, 3)));
+    }
+
+    private static KeyValue pair(OpResult.Txn found, int index) {
+        return ((OpResult.Range) found.responses().get(index)).first();
+    }
+}

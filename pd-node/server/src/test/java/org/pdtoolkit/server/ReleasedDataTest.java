@@ -1,0 +1,257 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.pdtoolkit.server.ReleasedCluster.at;
+import static org.pdtoolkit.server.ReleasedCluster.base64;
+import static org.pdtoolkit.server.ReleasedCluster.json;
+import static org.pdtoolkit.server.ReleasedCluster.list;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.machine.KvMachine;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.storage.RegionStore;
+import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.support.StorageFormat;
+import org.pdtoolkit.tools.storage.Tool;
+
+/** What earlier releases left: data directories, snapshots and exports. */
+@Timeout(180)
+class ReleasedDataTest {
+    /** Beside the repository: a folder a release, an archive and its keys for each backend. */
+    private static final Path RELEASES = Path.of("shared", "released");
+
+    @TempDir private Path folder;
+
+    private static Optional<Path> releases() {
+        Path here = Path.of("").toAbsolutePath();
+        while (here != null && !Files.isDirectory(here.resolve(RELEASES))) {
+            here = here.getParent();
+        }
+        return Optional.ofNullable(here).map(root -> root.resolve(RELEASES));
+    }
+
+    /** Returns the files with one of the endings; one row to be skipped without any release. */
+    private static List<Path> files(String... endings) throws IOException {
+        Optional<Path> releases = releases();
+        if (releases.isEmpty()) {
+            return List.of(Path.of("none"));
+        }
+        try (Stream<Path> files = Files.walk(releases.get())) {
+            return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static List<Path> archives() throws IOException {
+        return files(".tar.gz", ".tgz");
+    }
+
+    static List<Path> clusters() throws IOException {
+        return files(".tgz");
+    }
+
+    static List<Path> snapshots() throws IOException {
+        return files("snapshot.db");
+    }
+
+    static List<Path> exports() throws IOException {
+        return files("export.bin");
+    }
+
+    private static void assumePresent(Path file) {
+        assumeTrue(Files.exists(file), "no data of earlier releases in any " + RELEASES);
+    }
+
+    private static String backendOf(Path archive) {
+        return archive.getFileName().toString().replaceAll("[.].*", "");
+    }
+
+    private Path unpack(Path archive) throws Exception {
+        assumePresent(archive);
+        Process tar =
+                new ProcessBuilder("tar", "xzf", archive.toString(), "-C", folder.toString())
+                        .inheritIO()
+                        .start();
+        assertEquals(0, tar.waitFor());
+        return folder.resolve("data");
+    }
+
+    @Test
+    void everyReleasedFileIsCovered() throws IOException {
+        assumePresent(files("").get(0));
+        List<Path> others = new ArrayList<>(files(""));
+        others.removeIf(Files::isDirectory);
+        others.removeAll(
+                files(
+                        ".tar.gz",
+                        ".tgz",
+                        "snapshot.db",
+                        "export.bin",
+                        "-expected.json",
+                        "-cluster.json",
+                        ".md"));
+        assertEquals(List.of(), others);
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
+    void aDataDirectoryOpensAsItIsAndTakesRegions(Path archive) throws Exception {
+        Path data = unpack(archive);
+        String backend = backendOf(archive);
+        Optional<StorageFormat> format = StorageFormat.of(data);
+        Map<Bytes, String> expected = keysIn(archive.resolveSibling(backend + "-expected.json"));
+        Path cluster = archive.resolveSibling(backend + "-cluster.json");
+
+        String digest = Tool.done("verify", data).digest();
+        assertEquals(expected, keys(backend, data));
+        Map<Long, Bytes> regions = Tool.regions(backend, data);
+        assertEquals(
+                Files.exists(cluster) ? list(json(cluster), "regions").size() : 0, regions.size());
+        long unusedId = 1_000_000;
+        try (Storage storage = StorageChoice.of(backend).open(data)) {
+            storage.regions().write(List.of(new RegionStore.Write(unusedId, Bytes.utf8("new"))));
+        }
+        regions.put(unusedId, Bytes.utf8("new"));
+        assertEquals(regions, Tool.regions(backend, data));
+        assertEquals(expected, keys(backend, data));
+        assertEquals(format, StorageFormat.of(data), "an earlier release can still open it");
+        try (Storage storage = StorageChoice.of(backend).open(data)) {
+            storage.regions().write(List.of(new RegionStore.Write(unusedId, null)));
+        }
+        assertEquals(digest, Tool.done("verify", data).digest());
+    }
+
+    @ParameterizedTest
+    @MethodSource("clusters")
+    @Tag("slow")
+    void aNodeServesTheClusterOfADataDirectory(Path archive) throws Exception {
+        Path data = unpack(archive);
+        new ReleasedCluster(archive, backendOf(archive)).assertServed(data, backendOf(archive));
+    }
+
+    @ParameterizedTest
+    @MethodSource("exports")
+    @Tag("slow")
+    void anExportIsImportedIntoTheOtherBackendAndServed(Path export) throws IOException {
+        assumePresent(export);
+        Path data = folder.resolve("data");
+        Tool.done("import", export, "--data-dir", data, "--to", "h2");
+        assertArrayEquals(
+                Files.readAllBytes(export), Tool.done("export", data, "--output", "-").data());
+        assertEquals(keysIn(export.resolveSibling("file-expected.json")), keys("h2", data));
+        new ReleasedCluster(export, "file").assertServed(data, "h2");
+    }
+
+    @ParameterizedTest
+    @MethodSource("snapshots")
+    @Tag("slow")
+    void aSnapshotIsRestoredAndServedAboveTheMargins(Path snapshot) throws IOException {
+        assumePresent(snapshot);
+        assertEquals(0, Tool.snapshot("status", snapshot).code());
+        Path data = folder.resolve("data");
+        String url = "http://127.0.0.1:27001";
+        long years = 5 * 365 * 24 * 3_600L;
+        Tool.Result restored =
+                Tool.snapshot(
+                        "restore",
+                        snapshot,
+                        "--name=pd1",
+                        "--data-dir=" + data,
+                        "--initial-cluster=pd1=" + url,
+                        "--advertise-peer-urls=" + url,
+                        "--timestamp-margin=" + years);
+        assertEquals(0, restored.code(), restored.err());
+        assertEquals(keysIn(snapshot.resolveSibling("file-expected.json")), keys("file", data));
+        ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
+        try (SingleNode node = new SingleNode(data, "file")) {
+            cluster.assertRecords(node);
+            cluster.assertAllocatesAbove(node, 1_000_000_000, years);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("exports")
+    @Tag("slow")
+    void forceNewClusterSkipsIdsThatALostLeaderMayHaveAllocated(Path export) throws IOException {
+        assumePresent(export);
+        Path data = folder.resolve("data");
+        Tool.done("import", export, "--data-dir", data, "--to", "file");
+        try (SingleNode node = new SingleNode(data, "file", "--force-new-cluster")) {
+            new ReleasedCluster(export, "file").assertAllocatesAbove(node, 1_000_000_000, 0);
+        }
+        Path converted = folder.resolve("converted");
+        Tool.done("convert", data, "--to", "h2", "--output", converted);
+        assertTrue(Files.exists(converted.resolve(ForcedCluster.MARKER)));
+    }
+
+    /** Revision, version and value of each key under "/" that is not PD's own. */
+    private static Map<Bytes, String> keysIn(Path file) throws IOException {
+        Map<Bytes, String> keys = new TreeMap<>();
+        for (Object pair : list(json(file), "kvs")) {
+            keys.put(
+                    base64(pair, "key"),
+                    at(pair, "mod_revision") + " " + at(pair, "version") + " " + at(pair, "value"));
+        }
+        keys.keySet().removeIf(key -> key.startsWith(Bytes.utf8("/pd/")));
+        assertFalse(keys.isEmpty());
+        return keys;
+    }
+
+    private static Map<Bytes, String> keys(String backend, Path data) {
+        Map<Bytes, String> keys = new TreeMap<>();
+        try (Storage storage = StorageChoice.of(backend).open(data)) {
+            KvMachine machine = new KvMachine(storage.ordered());
+            for (KeyValue pair :
+                    machine.range(Op.Range.of(KeyRange.prefix(Bytes.utf8("/")))).pairs()) {
+                String value = Base64.getEncoder().encodeToString(pair.value().toArray());
+                keys.put(pair.key(), pair.modRevision() + " " + pair.version() + " " + value);
+            }
+        }
+        keys.keySet().removeIf(key -> key.startsWith(Bytes.utf8("/pd/")));
+        return keys;
+    }
+
+    /** Written before there were regions. */
+    @Test
+    void anExportOfVersion1IsReadAndWrittenAgainToTheLetter() throws IOException {
+        byte[] export;
+        try (InputStream in = ReleasedDataTest.class.getResourceAsStream("version-1.export")) {
+            export = in.readAllBytes();
+        }
+        Path file = Files.write(folder.resolve("export"), export);
+        Path data = folder.resolve("new");
+
+        Tool.Result result = Tool.done("import", file, "--data-dir", data, "--to", "h2");
+
+        String digest = "37606f25e665116581d20e7d1fc2e06010a66d403de65501ff674a5a4b4d14d8";
+        assertEquals(digest, result.digest());
+        byte[] again = Tool.done("export", data, "--output", "-").data();
+        assertTrue(Bytes.wrap(export).equals(Bytes.wrap(again)), "the bytes differ");
+    }
+}

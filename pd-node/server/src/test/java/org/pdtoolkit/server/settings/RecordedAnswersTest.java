@@ -1,0 +1,214 @@
+package org.pdtoolkit.server.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionRequests;
+import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.cluster.rule.RuleRequests;
+import org.pdtoolkit.cluster.settings.ConfigItems;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreRecords;
+import org.pdtoolkit.cluster.support.MemoryKv;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.AdapterTimer;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
+import org.pdtoolkit.pdapi.http.operator.TimedEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
+import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
+import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
+import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
+import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.wire.metapb.NodeState;
+import org.pdtoolkit.wire.metapb.Store;
+
+/** Sessions of requests and what PD answered to each, one after the other: see answers.txt. */
+class RecordedAnswersTest {
+    private static final long NOW = 1_700_000_000_000L;
+    private static final String URL = "http://127.0.0.1:2379";
+
+    private record Step(String request, String answer) {}
+
+    /** Three stores and the regions 101 and 102, which all three hold and store 1 leads. */
+    static final class Session implements AutoCloseable {
+        private final ScriptedPlacement placement = new ScriptedPlacement();
+        private final TemporarySettings temporary = new TemporarySettings(() -> NOW);
+        final MemoryKv kv = new MemoryKv();
+        final ScriptedScheduling cluster =
+                new ScriptedScheduling(
+                        new ConfigRecords(),
+                        temporary,
+                        new StoreRecords(),
+                        new RuleRecords(),
+                        new SchedulerRecords(),
+                        new LabelRecords(() -> NOW));
+        private final AdapterTimer timer = new AdapterTimer();
+        private final BackgroundPool readers = new BackgroundPool("pages", 1, 10);
+        private final Router router = new Router();
+
+        Session() {
+            placement.bootstrapped = true;
+            cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+            for (long id = 1; id <= 3; id++) {
+                Store store =
+                        Store.newBuilder()
+                                .setId(id)
+                                .setAddress("127.0.0.1:" + id)
+                                .setVersion("8.5.0")
+                                .setNodeState(NodeState.Serving)
+                                .setLastHeartbeat(System.currentTimeMillis() * 1_000_000)
+                                .build();
+                cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+            }
+            report(101, new KeySpan(Bytes.EMPTY, Bytes.utf8("k")));
+            report(102, new KeySpan(Bytes.utf8("k"), Bytes.EMPTY));
+            StoreDirectory stores = new StoreDirectory(cluster);
+            StoreChanges changes = new StoreChanges(cluster, stores);
+            ReplicatedConfig config = new ReplicatedConfig(cluster, kv, temporary, () -> NOW);
+            NodeView standard = new NodeView(standard(), () -> "info");
+            ConfigItems items =
+                    new ConfigItems(
+                            config,
+                            new ControllerSettings(kv),
+                            standard,
+                            () -> List.of(URL),
+                            level -> {});
+            RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
+            for (HttpEndpoints pages :
+                    List.of(
+                            new ConfigEndpoints(placement, config, standard, standard, items),
+                            new LogEndpoints(placement, items),
+                            new StoreEndpoints(placement, cluster, stores, changes, () -> NOW),
+                            new LimitEndpoints(placement, cluster, stores, changes),
+                            new RuleEndpoints(
+                                    placement, cluster, new RuleRequests(cluster, () -> NOW)),
+                            new LabelEndpoints(placement, cluster, () -> NOW),
+                            new RegionWorkEndpoints(placement, cluster, requests),
+                            new SchedulerConfigEndpoints(cluster),
+                            new TimedEndpoints(placement, cluster, () -> NOW, () -> 0))) {
+                pages.addTo(router);
+            }
+        }
+
+        private static org.pdtoolkit.config.NodeConfig standard() {
+            return ((LoadResult.Start) ConfigLoader.load(new String[0], Map.of())).config();
+        }
+
+        private void report(long id, KeySpan span) {
+            Peer leader = new Peer(10 * id + 1, 1, PeerRole.VOTER, false);
+            List<Peer> peers =
+                    List.of(
+                            leader,
+                            new Peer(10 * id + 2, 2, PeerRole.VOTER, false),
+                            new Peer(10 * id + 3, 3, PeerRole.VOTER, false));
+            cluster.report(
+                    Region.builder(id)
+                            .span(span)
+                            .peers(peers)
+                            .leader(leader)
+                            .reported(true)
+                            .build());
+        }
+
+        String answer(String request) {
+            String[] parts = request.split(" ", 3);
+            HttpCall call =
+                    new HttpCall(
+                            parts[0],
+                            "/pd/api/v1" + parts[1],
+                            List.of(),
+                            parts.length < 3
+                                    ? new byte[0]
+                                    : parts[2].getBytes(StandardCharsets.UTF_8),
+                            new InetSocketAddress(0),
+                            new CompletableFuture<>());
+            HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+            String body = new String(reply.body(), StandardCharsets.UTF_8);
+            return (reply.status() + " " + body.replaceAll("\\n *", "")).strip();
+        }
+
+        @Override
+        public void close() {
+            readers.close();
+            timer.close();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> answersAreThoseOfPd() throws IOException {
+        String text;
+        try (InputStream file = RecordedAnswersTest.class.getResourceAsStream("answers.txt")) {
+            text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        }
+        return Stream.of(text.split("\n== "))
+                .skip(1)
+                .map(
+                        session -> {
+                            List<String> lines = session.lines().toList();
+                            return DynamicTest.dynamicTest(
+                                    lines.get(0),
+                                    () -> play(steps(lines.subList(1, lines.size()))));
+                        });
+    }
+
+    private static List<Step> steps(List<String> lines) {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            if (!lines.get(i).isEmpty()) {
+                steps.add(new Step(lines.get(i), lines.get(i + 1).strip()));
+                i++;
+            }
+        }
+        return steps;
+    }
+
+    /** Of a long answer the recording may have a part only, between dots. */
+    private static void play(List<Step> steps) {
+        try (Session session = new Session()) {
+            for (Step step : steps) {
+                String actual = session.answer(step.request());
+                String wanted = step.answer();
+                if (wanted.startsWith("...")) {
+                    String part = wanted.replaceAll("^\\.\\.\\.|\\.\\.\\.$", "");
+                    assertEquals(true, actual.contains(part), () -> step.request() + ": " + actual);
+                } else {
+                    assertEquals(wanted, actual, step.request());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,288 @@
+package org.pdtoolkit.tools.simulator;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.BootstrapResponse;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.GetAllStoresRequest;
+import org.pdtoolkit.wire.pdpb.IsBootstrappedRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.PutStoreRequest;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
+import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
+
+/**
+ * Brings the simulated stores into a cluster: as the first ones of a new cluster, or back into the
+ * one that they were in before.
+ */
+final class Founding {
+    private static final int SCAN = 1_000;
+
+    /**
+     * @param zones number of zones the stores are labelled with; 0: none
+     * @param emptyStores the last so many hold nothing at first
+     * @param leadersOnFirst whether store 1 leads every region at first
+     * @param slowStore number of the one that says it is slow; 0: none
+     */
+    record Plan(
+            int stores,
+            int regions,
+            int replicas,
+            double regionMib,
+            long capacityMib,
+            int zones,
+            int emptyStores,
+            boolean leadersOnFirst,
+            int slowStore) {}
+
+    private final PdSession pd;
+    private final Plan plan;
+
+    Founding(PdSession pd, Plan plan) {
+        this.pd = pd;
+        this.plan = plan;
+    }
+
+    /**
+     * Fills the world.
+     *
+     * @throws StoresException the cluster has stores that are not simulated, or PD refused
+     */
+    void into(World world) {
+        boolean bootstrapped =
+                pd.ask(
+                                calls ->
+                                        calls.isBootstrapped(
+                                                IsBootstrappedRequest.newBuilder()
+                                                        .setHeader(pd.header())
+                                                        .build()))
+                        .getBootstrapped();
+        if (bootstrapped) {
+            comeBack(world);
+        } else {
+            found(world);
+        }
+        for (SimStore store : world.stores()) {
+            store.slow = store.number == plan.slowStore();
+        }
+    }
+
+    private long ids(int count) {
+        long last =
+                pd.ask(
+                                calls ->
+                                        calls.allocID(
+                                                AllocIDRequest.newBuilder()
+                                                        .setHeader(pd.header())
+                                                        .setCount(count)
+                                                        .build()))
+                        .getId();
+        return last - count + 1;
+    }
+
+    private Map<String, String> labels(int number) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        if (plan.zones() > 0) {
+            labels.put("zone", "z" + ((number - 1) % plan.zones() + 1));
+        }
+        return labels;
+    }
+
+    private void join(World world, long id, int number) {
+        admitted(number, pd.ask(calls -> register(calls, id, number)));
+        world.add(new SimStore(id, number, plan.capacityMib()));
+    }
+
+    private ResponseHeader register(PDGrpc.PDBlockingStub calls, long id, int number) {
+        return calls.putStore(
+                        PutStoreRequest.newBuilder()
+                                .setHeader(pd.header())
+                                .setStore(SimStore.meta(id, number, labels(number)))
+                                .build())
+                .getHeader();
+    }
+
+    private static void admitted(int number, ResponseHeader answer) {
+        if (answer.hasError()) {
+            throw new StoresException("PD refused store " + number + ": " + answer.getError());
+        }
+    }
+
+    /**
+     * Starts a store that was stopped. One that PD has removed for good meanwhile may not come
+     * back: its machine gets a new store without data.
+     *
+     * <p>Blocks for seconds at most.
+     *
+     * @return how it went, for people
+     */
+    String restart(World world, SimStore store) {
+        PDGrpc.PDBlockingStub calls = pd.calls(PdSession.CALL_SECONDS);
+        ResponseHeader answer = register(calls, store.id, store.number);
+        if (answer.getError().getType() == ErrorType.STORE_TOMBSTONE) {
+            join(world, ids(1), store.number);
+            store.removed = true;
+            return "was removed for good; a new, empty one takes its place";
+        }
+        admitted(store.number, answer);
+        store.stoppedAt = SimStore.ALIVE;
+        return "is back";
+    }
+
+    private void found(World world) {
+        long firstStore = ids(plan.stores());
+        int replicas = Math.min(plan.replicas(), plan.stores() - plan.emptyStores());
+        List<SimRegion> regions = layOut(firstStore, replicas);
+        Region first = regions.get(0).meta();
+        BootstrapResponse answer =
+                pd.ask(
+                        calls ->
+                                calls.bootstrap(
+                                        BootstrapRequest.newBuilder()
+                                                .setHeader(pd.header())
+                                                .setStore(SimStore.meta(firstStore, 1, labels(1)))
+                                                .setRegion(
+                                                        Region.newBuilder()
+                                                                .setId(first.getId())
+                                                                .setRegionEpoch(epoch(1, 1))
+                                                                .addPeers(on(firstStore, first)))
+                                                .build()));
+        if (answer.getHeader().hasError() && !isBegunBy(firstStore)) {
+            throw new StoresException(
+                    "PD refused to begin a cluster: " + answer.getHeader().getError());
+        }
+        for (int i = 0; i < plan.stores(); i++) {
+            join(world, firstStore + i, i + 1);
+        }
+        regions.forEach(world::add);
+    }
+
+    private static Peer on(long storeId, Region region) {
+        return region.getPeersList().stream()
+                .filter(peer -> peer.getStoreId() == storeId)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static RegionEpoch epoch(long version, long confVer) {
+        return RegionEpoch.newBuilder().setVersion(version).setConfVer(confVer).build();
+    }
+
+    /** Peers go round the stores that are to hold something. */
+    private List<SimRegion> layOut(long firstStore, int replicas) {
+        int count = plan.regions();
+        int holders = plan.stores() - plan.emptyStores();
+        long id = ids(count * (1 + replicas));
+        List<SimRegion> regions = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            Region.Builder meta =
+                    Region.newBuilder()
+                            .setId(id++)
+                            .setStartKey(DecimalKeys.boundary(i, count))
+                            .setEndKey(DecimalKeys.boundary(i + 1L, count))
+                            .setRegionEpoch(epoch(1L + count, replicas));
+            for (int replica = 0; replica < replicas; replica++) {
+                long store = firstStore + holder(i, replica, holders);
+                meta.addPeers(Peer.newBuilder().setId(id++).setStoreId(store));
+            }
+            regions.add(new SimRegion(meta.build(), meta.getPeers(0).getId(), plan.regionMib()));
+        }
+        return regions;
+    }
+
+    /** Which store, counted from 0, gets a replica of a region; the first replica leads. */
+    private int holder(int region, int replica, int holders) {
+        if (!plan.leadersOnFirst()) {
+            return (region + replica) % holders;
+        }
+        return replica == 0 ? 0 : 1 + (region + replica) % (holders - 1);
+    }
+
+    /** It was asked twice, when the answer to the first time got lost with its leader. */
+    private boolean isBegunBy(long firstStore) {
+        return stores().stream().anyMatch(store -> store.getId() == firstStore);
+    }
+
+    private List<Store> stores() {
+        return pd.ask(
+                        calls ->
+                                calls.getAllStores(
+                                        GetAllStoresRequest.newBuilder()
+                                                .setHeader(pd.header())
+                                                .setExcludeTombstoneStores(true)
+                                                .build()))
+                .getStoresList();
+    }
+
+    private void comeBack(World world) {
+        List<Store> known = stores();
+        for (Store store : known) {
+            if (!SimStore.simulated(store)) {
+                throw new StoresException(
+                        "the cluster has a store that is not simulated, at "
+                                + store.getAddress()
+                                + "; simulated stores would take its regions and lose them."
+                                + " Use a PD of their own");
+            }
+        }
+        int highest = 0;
+        for (Store store : known) {
+            join(world, store.getId(), SimStore.number(store));
+            highest = Math.max(highest, SimStore.number(store));
+        }
+        while (highest < plan.stores()) {
+            highest++;
+            join(world, ids(1), highest);
+        }
+        scan(world);
+    }
+
+    private void scan(World world) {
+        ByteString start = ByteString.EMPTY;
+        do {
+            ByteString from = start;
+            ScanRegionsResponse found =
+                    pd.ask(
+                            calls ->
+                                    calls.scanRegions(
+                                            ScanRegionsRequest.newBuilder()
+                                                    .setHeader(pd.header())
+                                                    .setStartKey(from)
+                                                    .setLimit(SCAN)
+                                                    .build()));
+            if (found.getRegionsCount() == 0) {
+                return;
+            }
+            for (var region : found.getRegionsList()) {
+                Region meta = region.getRegion();
+                long leader =
+                        region.getLeader().getId() == 0
+                                ? meta.getPeers(0).getId()
+                                : region.getLeader().getId();
+                meta.getPeersList().forEach(peer -> knowStore(world, peer.getStoreId()));
+                world.add(new SimRegion(meta, leader, plan.regionMib()));
+                start = meta.getEndKey();
+            }
+        } while (!start.isEmpty());
+    }
+
+    /** A region may still have peers on a store that was removed for good. */
+    private static void knowStore(World world, long id) {
+        if (world.store(id) == null) {
+            SimStore gone = new SimStore(id, 0, 0);
+            gone.removed = true;
+            gone.stoppedAt = PdSession.millis();
+            world.add(gone);
+        }
+    }
+}

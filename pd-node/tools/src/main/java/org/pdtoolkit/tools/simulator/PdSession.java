@@ -1,0 +1,406 @@
+package org.pdtoolkit.tools.simulator;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
+import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.PeerStats;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.ReportBatchSplitRequest;
+import org.pdtoolkit.wire.pdpb.ReportBatchSplitResponse;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.StoreReport;
+import org.pdtoolkit.wire.pdpb.StoreStats;
+import org.pdtoolkit.wire.pdpb.TimeInterval;
+
+/**
+ * The simulated stores' connection to the leader of PD: one stream of region heartbeats a store.
+ *
+ * <p>Thread: that of the simulated stores; answers are posted to it.
+ */
+final class PdSession implements World.Pd, AutoCloseable {
+    static final int CALL_SECONDS = 3;
+
+    /** For what nothing goes on without, such as to begin a cluster. */
+    private static final int FOUNDING_SECONDS = 30;
+
+    private static final long ASK_AGAIN_MILLIS = 100;
+
+    private static final long DOWN_AFTER_MILLIS = 10_000;
+    private static final long BYTES_PER_MIB = 1 << 20;
+
+    /** About 10,000 keys a MiB: rows of 100 bytes. */
+    private static final long KEYS_PER_MIB = 10_000;
+
+    private final List<String> urls;
+    private final MemberChannels channels;
+    private final Executor owner;
+    private final Map<Long, ClientCallStreamObserver<RegionHeartbeatRequest>> streams =
+            new HashMap<>();
+    private World world;
+    private RecoveryWork recovery;
+    private ManagedChannel leader;
+    private RequestHeader header = RequestHeader.getDefaultInstance();
+
+    /** Tells answers of an earlier connection from those of this one. */
+    private int connection;
+
+    PdSession(List<String> urls, MemberChannels channels, Executor owner) {
+        this.urls = urls;
+        this.channels = channels;
+        this.owner = owner;
+    }
+
+    void serve(World served) {
+        world = served;
+        recovery = new RecoveryWork(served);
+    }
+
+    boolean connected() {
+        return leader != null;
+    }
+
+    RequestHeader header() {
+        return header;
+    }
+
+    /** Blocks for seconds at most; see {@link #connected}. */
+    void connect() {
+        disconnect();
+        for (String url : urls) {
+            try {
+                GetMembersResponse members =
+                        PDGrpc.newBlockingStub(channels.to(url))
+                                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                                .getMembers(GetMembersRequest.getDefaultInstance());
+                if (members.getLeader().getClientUrlsCount() > 0) {
+                    long clusterId = members.getHeader().getClusterId();
+                    header = RequestHeader.newBuilder().setClusterId(clusterId).build();
+                    leader = channels.to(members.getLeader().getClientUrls(0));
+                    return;
+                }
+            } catch (StatusRuntimeException unreachable) {
+                // The next one may know more.
+            }
+        }
+    }
+
+    void disconnect() {
+        connection++;
+        leader = null;
+        streams.values().forEach(stream -> stream.cancel("another leader", null));
+        streams.clear();
+    }
+
+    /**
+     * Asks the leader, or the next one while the leadership changes hands: then the call may be
+     * carried out twice. Blocks; for the founding alone.
+     */
+    <T> T ask(Function<PDGrpc.PDBlockingStub, T> call) {
+        long end = millis() + TimeUnit.SECONDS.toMillis(FOUNDING_SECONDS);
+        while (true) {
+            if (leader == null) {
+                connect();
+            }
+            try {
+                if (leader != null) {
+                    return call.apply(calls(FOUNDING_SECONDS));
+                }
+            } catch (StatusRuntimeException failure) {
+                if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE || millis() > end) {
+                    throw failure;
+                }
+                disconnect();
+            }
+            if (millis() > end) {
+                throw new StoresException("PD has had no leader for " + FOUNDING_SECONDS + " s");
+            }
+            pause();
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoresException("interrupted");
+        }
+    }
+
+    /** Blocks for so long at most. */
+    PDGrpc.PDBlockingStub calls(int seconds) {
+        return PDGrpc.newBlockingStub(leader).withDeadlineAfter(seconds, TimeUnit.SECONDS);
+    }
+
+    private PDGrpc.PDStub later() {
+        return PDGrpc.newStub(leader).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** A store that has stopped says nothing more, not even goodbye. */
+    void forget(long storeId) {
+        ClientCallStreamObserver<RegionHeartbeatRequest> stream = streams.remove(storeId);
+        if (stream != null) {
+            stream.cancel("the store has stopped", null);
+        }
+    }
+
+    private ClientCallStreamObserver<RegionHeartbeatRequest> open(long storeId) {
+        int opened = connection;
+        Orders orders = new Orders(opened);
+        PDGrpc.newStub(leader).regionHeartbeat(orders);
+        streams.put(storeId, orders.requests);
+        return orders.requests;
+    }
+
+    /** What PD sends on a stream. */
+    private final class Orders
+            implements ClientResponseObserver<RegionHeartbeatRequest, RegionHeartbeatResponse> {
+        private final int opened;
+        private ClientCallStreamObserver<RegionHeartbeatRequest> requests;
+
+        Orders(int opened) {
+            this.opened = opened;
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<RegionHeartbeatRequest> stream) {
+            requests = stream;
+        }
+
+        @Override
+        public void onNext(RegionHeartbeatResponse order) {
+            owner.execute(
+                    () -> {
+                        if (opened == connection) {
+                            world.obey(order, millis());
+                        }
+                    });
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended();
+        }
+
+        @Override
+        public void onCompleted() {
+            ended();
+        }
+
+        private void ended() {
+            owner.execute(
+                    () -> {
+                        if (opened == connection && streams.containsValue(requests)) {
+                            disconnect();
+                        }
+                    });
+        }
+    }
+
+    static long millis() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    @Override
+    public boolean report(SimRegion region) {
+        if (leader == null) {
+            return false;
+        }
+        long storeId = region.leader().getStoreId();
+        ClientCallStreamObserver<RegionHeartbeatRequest> stream = streams.get(storeId);
+        if (stream == null) {
+            stream = open(storeId);
+        }
+        if (!stream.isReady()) {
+            return false;
+        }
+        stream.onNext(heartbeat(region));
+        return true;
+    }
+
+    private RegionHeartbeatRequest heartbeat(SimRegion region) {
+        long seconds = System.currentTimeMillis() / 1_000;
+        long now = millis();
+        RegionHeartbeatRequest.Builder message =
+                RegionHeartbeatRequest.newBuilder()
+                        .setHeader(header)
+                        .setRegion(region.meta())
+                        .setLeader(region.leader())
+                        .setTerm(region.term)
+                        .addAllPendingPeers(region.pending())
+                        .setApproximateSize((long) (region.sizeMib * BYTES_PER_MIB))
+                        .setApproximateKeys((long) (region.sizeMib * KEYS_PER_MIB))
+                        .setBytesWritten((long) (region.written * BYTES_PER_MIB))
+                        .setKeysWritten((long) (region.written * KEYS_PER_MIB))
+                        .setInterval(
+                                TimeInterval.newBuilder()
+                                        .setStartTimestamp(seconds - 60)
+                                        .setEndTimestamp(seconds));
+        for (Peer peer : region.peers()) {
+            SimStore store = world.store(peer.getStoreId());
+            if (!store.alive() && now - store.stoppedAt > DOWN_AFTER_MILLIS) {
+                message.addDownPeers(
+                        PeerStats.newBuilder()
+                                .setPeer(peer)
+                                .setDownSeconds((now - store.stoppedAt) / 1_000));
+            }
+        }
+        return message.build();
+    }
+
+    /** Sends the heartbeats of all stores that run. */
+    void reportStores() {
+        if (leader == null) {
+            return;
+        }
+        Map<Long, double[]> held = new HashMap<>();
+        for (SimRegion region : world.regions()) {
+            for (Peer peer : region.peers()) {
+                double[] sums = held.computeIfAbsent(peer.getStoreId(), id -> new double[2]);
+                sums[0]++;
+                sums[1] += region.sizeMib;
+            }
+        }
+        long seconds = System.currentTimeMillis() / 1_000;
+        for (SimStore store : world.stores()) {
+            if (!store.alive()) {
+                continue;
+            }
+            double[] sums = held.getOrDefault(store.id, new double[2]);
+            long used = Math.min((long) sums[1], store.capacityMib);
+            StoreStats stats =
+                    StoreStats.newBuilder()
+                            .setStoreId(store.id)
+                            .setCapacity(store.capacityMib * BYTES_PER_MIB)
+                            .setAvailable((store.capacityMib - used) * BYTES_PER_MIB)
+                            .setUsedSize(used * BYTES_PER_MIB)
+                            .setRegionCount((int) sums[0])
+                            .setSlowScore(store.slow ? 100 : 1)
+                            .setBytesWritten((long) (store.written * BYTES_PER_MIB))
+                            .setKeysWritten((long) (store.written * KEYS_PER_MIB))
+                            .setInterval(
+                                    TimeInterval.newBuilder()
+                                            .setStartTimestamp(
+                                                    store.heardOfSeconds == 0
+                                                            ? seconds - 1
+                                                            : store.heardOfSeconds)
+                                            .setEndTimestamp(seconds))
+                            .build();
+            store.written = 0;
+            store.heardOfSeconds = seconds;
+            send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
+        }
+    }
+
+    private void send(SimStore store, StoreHeartbeatRequest.Builder heartbeat) {
+        later().storeHeartbeat(
+                        heartbeat.setHeader(header).build(),
+                        new Answer<StoreHeartbeatResponse>(
+                                answer -> answered(store, answer), () -> {}));
+    }
+
+    /** A plan's report is sent at once: PD goes on when all stores have reported. */
+    private void answered(SimStore store, StoreHeartbeatResponse answer) {
+        store.answered = true;
+        if (!answer.hasRecoveryPlan() || !store.alive()) {
+            return;
+        }
+        StoreReport report = recovery.carryOut(store, answer.getRecoveryPlan(), millis());
+        if (leader != null) {
+            send(
+                    store,
+                    StoreHeartbeatRequest.newBuilder()
+                            .setStats(StoreStats.newBuilder().setStoreId(store.id))
+                            .setStoreReport(report));
+        }
+    }
+
+    @Override
+    public void askSplit(SimRegion region, List<ByteString> keys) {
+        if (leader == null) {
+            world.splitRefused(region);
+            return;
+        }
+        later().askBatchSplit(
+                        AskBatchSplitRequest.newBuilder()
+                                .setHeader(header)
+                                .setRegion(region.meta())
+                                .setSplitCount(keys.size())
+                                .build(),
+                        new Answer<AskBatchSplitResponse>(
+                                answer -> {
+                                    if (answer.getHeader().hasError()) {
+                                        world.splitRefused(region);
+                                    } else {
+                                        world.splitGranted(region, keys, answer.getIdsList());
+                                    }
+                                },
+                                () -> world.splitRefused(region)));
+    }
+
+    @Override
+    public void reportSplit(List<Region> regions) {
+        if (leader != null) {
+            later().reportBatchSplit(
+                            ReportBatchSplitRequest.newBuilder()
+                                    .setHeader(header)
+                                    .addAllRegions(regions)
+                                    .build(),
+                            new Answer<ReportBatchSplitResponse>(ignored -> {}, () -> {}));
+        }
+    }
+
+    /** The one answer of a call, on the thread of the stores. */
+    private final class Answer<T> implements StreamObserver<T> {
+        private final Consumer<T> answered;
+        private final Runnable failed;
+
+        Answer(Consumer<T> answered, Runnable failed) {
+            this.answered = answered;
+            this.failed = failed;
+        }
+
+        @Override
+        public void onNext(T answer) {
+            owner.execute(() -> answered.accept(answer));
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            owner.execute(failed);
+        }
+
+        @Override
+        public void onCompleted() {
+            // there was an answer
+        }
+    }
+
+    @Override
+    public void close() {
+        disconnect();
+        channels.close();
+    }
+}

@@ -1,0 +1,420 @@
+package org.pdtoolkit.tools.simulator;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.PeerRole;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.pdpb.ChangePeer;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.SplitID;
+
+/**
+ * What the simulated stores hold, and what happens to it: data grow, regions split, leaders are
+ * elected when a store stops, and PD's commands are obeyed.
+ *
+ * <p>Thread: that of the simulated stores.
+ */
+final class World {
+    private static final long REPORT_MILLIS = 60_000;
+
+    /** Between the reports of regions whose ids follow each other; spreads any ids evenly. */
+    private static final long REPORTS_APART_MILLIS = 37_081;
+
+    private static final long UNREPORTED = Long.MIN_VALUE / 2;
+    private static final long ELECTION_MILLIS = 10_000;
+    private static final long SPLIT_RETRY_MILLIS = 5_000;
+
+    /** How long a peer leads by force when PD does not say when to end it. */
+    private static final long FORCED_MILLIS = 60_000;
+
+    /** How quickly a store takes in snapshots. */
+    private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
+
+    /**
+     * @param splitMib a region beyond this asks to be split
+     * @param writeMibPerSecond to all regions together
+     */
+    record Load(double splitMib, double writeMibPerSecond) {}
+
+    /** How the world speaks to PD. Answers come back as calls of the world's methods. */
+    interface Pd {
+        /** Returns whether it could be sent. */
+        boolean report(SimRegion region);
+
+        /** Asks for ids, so that the region can be split at {@code keys}. */
+        void askSplit(SimRegion region, List<ByteString> keys);
+
+        void reportSplit(List<Region> regions);
+    }
+
+    final Tally tally = new Tally();
+
+    private final Load load;
+    private final Pd pd;
+    private final Map<Long, SimStore> stores = new TreeMap<>();
+    private final Map<Long, SimRegion> regions = new HashMap<>();
+    private final TreeMap<ByteString, SimRegion> byStart =
+            new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+    private long lastTick;
+
+    /** Some region still counts a peer that its store has deleted. */
+    private boolean peersDeleted;
+
+    World(Load load, Pd pd) {
+        this.load = load;
+        this.pd = pd;
+    }
+
+    void add(SimStore store) {
+        stores.put(store.id, store);
+    }
+
+    void add(SimRegion region) {
+        regions.put(region.id, region);
+        byStart.put(region.startKey, region);
+    }
+
+    /** All but those that PD has removed for good. */
+    Collection<SimStore> stores() {
+        return stores.values().stream().filter(store -> !store.removed).toList();
+    }
+
+    Collection<SimRegion> regions() {
+        return Collections.unmodifiableCollection(byStart.values());
+    }
+
+    SimStore store(long id) {
+        return stores.get(id);
+    }
+
+    SimRegion region(long id) {
+        return regions.get(id);
+    }
+
+    /** Forgets a region whose data are lost, so that another one can have its keys. */
+    void forget(SimRegion region) {
+        regions.remove(region.id);
+        byStart.remove(region.startKey);
+    }
+
+    /** What each store holds, as JSON. */
+    String shares() {
+        StringBuilder text = new StringBuilder("[");
+        for (SimStore store : stores()) {
+            long led =
+                    regions.values().stream()
+                            .filter(region -> region.leader().getStoreId() == store.id)
+                            .count();
+            long held = regions.values().stream().filter(r -> r.on(store.id) != null).count();
+            text.append(text.length() == 1 ? "" : ",")
+                    .append("{\"store\":")
+                    .append(store.number)
+                    .append(",\"leaders\":")
+                    .append(led)
+                    .append(",\"peers\":")
+                    .append(held)
+                    .append('}');
+        }
+        return text.append(']').toString();
+    }
+
+    /** A new PD leader has to hear everything again. */
+    void reportAll() {
+        regions.values().forEach(region -> region.reportedAt = UNREPORTED);
+    }
+
+    /** Whether PD has heard of every store and been told of every region. */
+    boolean allReported() {
+        return stores().stream().allMatch(store -> store.answered)
+                && regions.values().stream().allMatch(region -> region.reportedAt != UNREPORTED);
+    }
+
+    void tick(long now) {
+        double seconds = lastTick == 0 ? 0 : (now - lastTick) / 1_000.0;
+        lastTick = now;
+        double heat = regions.values().stream().mapToDouble(region -> region.heat).sum();
+        boolean losses = peersDeleted || stores.values().stream().anyMatch(store -> !store.alive());
+        double mibForHeat = load.writeMibPerSecond() * seconds / Math.max(heat, 1e-9);
+        for (SimRegion region : List.copyOf(regions.values())) {
+            boolean changed = region.caughtUp(now) | (losses && elect(region, now));
+            if (region.forced && now - region.forcedAt >= FORCED_MILLIS) {
+                release(region, now);
+            }
+            if (!losses || works(region)) {
+                grow(region, region.heat * mibForHeat, now);
+            } else if (!region.forced) {
+                continue;
+            }
+            if (changed || minute(region, now) != minute(region, region.reportedAt)) {
+                report(region, now);
+            }
+        }
+    }
+
+    private void grow(SimRegion region, double mib, long now) {
+        region.write(mib);
+        for (Peer peer : region.peers()) {
+            stores.get(peer.getStoreId()).written += mib;
+        }
+        if (region.sizeMib > load.splitMib() && !region.splitting && now >= region.splitAfter) {
+            split(region, List.of());
+        }
+    }
+
+    boolean there(SimRegion region, Peer peer) {
+        return stores.get(peer.getStoreId()).alive() && !region.gaveUp(peer);
+    }
+
+    /** Whether the region has a leader that most voters follow. */
+    boolean works(SimRegion region) {
+        return !region.forced
+                && there(region, region.leader())
+                && region.majority(peer -> there(region, peer));
+    }
+
+    /** Lets a peer lead although most voters are gone, until {@link #release}. */
+    void force(SimRegion region, Peer peer, long now) {
+        region.lead(peer.getId());
+        region.forced = true;
+        region.forcedAt = now;
+        report(region, now);
+    }
+
+    /** The forced leader steps down. The region goes on if most voters are there by now. */
+    void release(SimRegion region, long now) {
+        region.forced = false;
+        if (works(region)) {
+            region.lead(region.leader().getId());
+            report(region, now);
+        }
+    }
+
+    void deletePeer(SimRegion region, Peer peer) {
+        region.giveUp(peer);
+        peersDeleted = true;
+    }
+
+    /**
+     * A region reports once a minute, at a time of its own: those of a cluster that has grown do
+     * not all speak at once.
+     */
+    private static long minute(SimRegion region, long time) {
+        return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, REPORT_MILLIS);
+    }
+
+    /** What cannot be sent now is sent soon. */
+    void report(SimRegion region, long now) {
+        if (pd.report(region)) {
+            region.reportedAt = now;
+            region.written = 0;
+        } else {
+            region.reportedAt = UNREPORTED;
+            tally.unheardAt = now;
+        }
+    }
+
+    /** Lets another peer lead when the leader has been gone for an election. */
+    private boolean elect(SimRegion region, long now) {
+        if (there(region, region.leader())) {
+            return false;
+        }
+        region.forced = false;
+        SimStore store = stores.get(region.leader().getStoreId());
+        if (!store.alive() && now - store.stoppedAt < ELECTION_MILLIS) {
+            return false;
+        }
+        List<Peer> pending = region.pending();
+        Predicate<Peer> able = peer -> there(region, peer) && !pending.contains(peer);
+        if (!region.majority(able)) {
+            return false;
+        }
+        List<Peer> voters = region.peers().stream().filter(SimRegion::votes).filter(able).toList();
+        region.lead(voters.get((int) (region.id % voters.size())).getId());
+        return true;
+    }
+
+    /** Obeys what PD says, as the region's leader would. */
+    void obey(RegionHeartbeatResponse order, long now) {
+        tally.commands++;
+        SimRegion region = regions.get(order.getRegionId());
+        if (region == null
+                || region.splitting
+                || !region.epoch().equals(order.getRegionEpoch())
+                || !works(region)) {
+            return;
+        }
+        boolean changed = false;
+        if (order.hasTransferLeader()) {
+            changed = transfer(region, order.getTransferLeader().getPeer());
+        } else if (order.hasChangePeerV2()) {
+            changed = change(region, order.getChangePeerV2().getChangesList(), now);
+        } else if (order.hasChangePeer()) {
+            changed = change(region, List.of(order.getChangePeer()), now);
+        } else if (order.hasMerge()) {
+            changed = merge(region, order.getMerge().getTarget());
+        } else if (order.hasSplitRegion()) {
+            split(region, order.getSplitRegion().getKeysList());
+        }
+        if (changed) {
+            tally.changedAt = now;
+            if (regions.containsKey(region.id)) {
+                report(region, now);
+            }
+        }
+    }
+
+    private boolean transfer(SimRegion region, Peer to) {
+        Peer target = region.peer(to.getId());
+        if (target == null
+                || !SimRegion.votes(target)
+                || target.getRole() == PeerRole.DemotingVoter
+                || region.pending().contains(target)
+                || !stores.get(target.getStoreId()).alive()
+                || target.getId() == region.leader().getId()) {
+            return false;
+        }
+        region.lead(target.getId());
+        tally.leadersMoved++;
+        return true;
+    }
+
+    private boolean change(SimRegion region, List<ChangePeer> changes, long now) {
+        int before = region.peers().size();
+        List<Long> had = region.peers().stream().map(Peer::getId).toList();
+        if (!PeerChanges.apply(region, changes, to -> snapshotEnd(region, to, now))) {
+            return false;
+        }
+        int added = (int) region.peers().stream().filter(p -> !had.contains(p.getId())).count();
+        tally.peersAdded += added;
+        tally.peersRemoved += before + added - region.peers().size();
+        return true;
+    }
+
+    private long snapshotEnd(SimRegion region, long storeId, long now) {
+        SimStore store = stores.get(storeId);
+        if (store == null || !store.alive()) {
+            return Long.MAX_VALUE;
+        }
+        long millis = (long) (region.sizeMib / SNAPSHOT_MIB_PER_MILLI);
+        store.snapshotsUntil = Math.max(store.snapshotsUntil, now) + millis;
+        return store.snapshotsUntil;
+    }
+
+    private boolean merge(SimRegion source, Region wanted) {
+        SimRegion target = regions.get(wanted.getId());
+        if (target == null
+                || !target.epoch().equals(wanted.getRegionEpoch())
+                || !storeIds(source).equals(storeIds(target))) {
+            return false;
+        }
+        if (target.startKey.equals(source.endKey)) {
+            byStart.remove(target.startKey);
+            target.startKey = source.startKey;
+        } else if (target.endKey.equals(source.startKey)) {
+            target.endKey = source.endKey;
+        } else {
+            return false;
+        }
+        regions.remove(source.id);
+        byStart.remove(source.startKey);
+        byStart.put(target.startKey, target);
+        target.version = Math.max(source.version, target.version) + 1;
+        target.sizeMib += source.sizeMib;
+        target.heat += source.heat;
+        target.reportedAt = UNREPORTED;
+        tally.merges++;
+        return true;
+    }
+
+    private static List<Long> storeIds(SimRegion region) {
+        return region.peers().stream().map(Peer::getStoreId).sorted().toList();
+    }
+
+    private void split(SimRegion region, List<ByteString> asked) {
+        List<ByteString> keys = new ArrayList<>();
+        for (ByteString key : asked) {
+            if (inside(region, key)) {
+                keys.add(key);
+            }
+        }
+        if (asked.isEmpty()) {
+            ByteString middle = DecimalKeys.between(region.startKey, region.endKey);
+            if (!middle.isEmpty() && inside(region, middle)) {
+                keys.add(middle);
+            }
+        }
+        if (!keys.isEmpty()) {
+            region.splitting = true;
+            pd.askSplit(region, keys);
+        }
+    }
+
+    private static boolean inside(SimRegion region, ByteString key) {
+        var order = ByteString.unsignedLexicographicalComparator();
+        return order.compare(region.startKey, key) < 0
+                && (region.endKey.isEmpty() || order.compare(key, region.endKey) < 0);
+    }
+
+    /** PD has no ids for a split just now; the region asks again later. */
+    void splitRefused(SimRegion region) {
+        region.splitting = false;
+        region.splitAfter = lastTick + SPLIT_RETRY_MILLIS;
+    }
+
+    /** The region keeps its last part; the parts before it become new regions. */
+    void splitGranted(SimRegion region, List<ByteString> keys, List<SplitID> ids) {
+        region.splitting = false;
+        if (ids.size() != keys.size()) {
+            return;
+        }
+        byStart.remove(region.startKey);
+        double part = 1.0 / (keys.size() + 1);
+        region.version += keys.size();
+        List<SimRegion> parts = new ArrayList<>();
+        ByteString start = region.startKey;
+        for (int i = 0; i < keys.size(); i++) {
+            SimRegion made = part(region, ids.get(i), start, keys.get(i));
+            made.sizeMib = region.sizeMib * part;
+            made.heat = region.heat * part;
+            parts.add(made);
+            start = keys.get(i);
+        }
+        region.startKey = start;
+        region.sizeMib *= part;
+        region.heat *= part;
+        parts.add(region);
+        for (SimRegion each : parts) {
+            each.reportedAt = UNREPORTED;
+            add(each);
+        }
+        tally.splits += keys.size();
+        pd.reportSplit(parts.stream().map(SimRegion::meta).toList());
+    }
+
+    private static SimRegion part(SimRegion whole, SplitID ids, ByteString start, ByteString end) {
+        Region.Builder meta =
+                Region.newBuilder()
+                        .setId(ids.getNewRegionId())
+                        .setStartKey(start)
+                        .setEndKey(end)
+                        .setRegionEpoch(whole.epoch());
+        long leader = 0;
+        List<Peer> peers = whole.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = Peer.newBuilder(peers.get(i)).setId(ids.getNewPeerIds(i)).build();
+            meta.addPeers(peer);
+            if (peers.get(i).getId() == whole.leader().getId()) {
+                leader = peer.getId();
+            }
+        }
+        return new SimRegion(meta.build(), leader, 0);
+    }
+}

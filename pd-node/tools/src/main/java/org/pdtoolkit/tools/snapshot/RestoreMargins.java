@@ -1,0 +1,69 @@
+package org.pdtoolkit.tools.snapshot;
+
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.storage.OrderedStore.Pair;
+import org.pdtoolkit.tools.storage.ExitCode;
+import org.pdtoolkit.tools.storage.OfflineException;
+
+/**
+ * Raises the stored id and timestamp limits of a snapshot, because the old cluster went on
+ * allocating after the snapshot was taken.
+ *
+ * <p>Every version of those keys is rewritten in place. Revisions therefore stay as they are, and
+ * the result depends only on the snapshot and the margins, so all members restore the same data.
+ */
+final class RestoreMargins {
+    private static final Bytes PD_PREFIX = Bytes.utf8("/pd/");
+
+    /** The keys of {@code KeyPath}: allocId, timestamp and allocatorTimestamp. */
+    private static final Pattern LIMITS =
+            Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
+
+    /** Leaves nearly all ids, whatever the margin. */
+    static final long IDS_MAX = 1L << 60;
+
+    /** Ten years. */
+    static final long SECONDS_MAX = 10L * 365 * 24 * 3_600;
+
+    private final long ids;
+    private final long nanos;
+
+    RestoreMargins(long ids, long seconds) {
+        this.ids = ids;
+        this.nanos = TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /**
+     * Returns a history record with its margin added; other keys are returned unchanged.
+     *
+     * @param key the key that the record changes
+     * @throws OfflineException if the sum overflows
+     */
+    Pair apply(Bytes key, Pair record) {
+        if (!key.startsWith(PD_PREFIX)) {
+            return record;
+        }
+        Matcher limit = LIMITS.matcher(key.toUtf8());
+        Bytes value = limit.matches() ? StoredHistory.value(record) : Bytes.EMPTY;
+        if (value.size() != Long.BYTES) {
+            return record;
+        }
+        boolean isId = limit.group(1) != null;
+        long stored = value.toLong();
+        long raised = stored + (isId ? ids : nanos);
+        if (isId ? Long.compareUnsigned(raised, stored) < 0 : raised < stored) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    key.toUtf8()
+                            + " is "
+                            + Long.toUnsignedString(stored)
+                            + " and would overflow: choose a smaller "
+                            + (isId ? "--id-margin" : "--timestamp-margin"));
+        }
+        return StoredHistory.withValue(record, Bytes.ofLong(raised));
+    }
+}

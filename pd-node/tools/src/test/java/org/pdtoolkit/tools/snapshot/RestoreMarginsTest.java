@@ -1,0 +1,71 @@
+package org.pdtoolkit.tools.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.kv.machine.KvMachine;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.storage.AppliedState;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.OrderedStore.Pair;
+import org.pdtoolkit.storage.Space;
+import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.tools.storage.OfflineException;
+
+class RestoreMarginsTest {
+    private final RestoreMargins margins = new RestoreMargins(5_000, 7);
+
+    @TempDir Path directory;
+
+    /** Stores a value, passes its history record through the margins, and returns the new value. */
+    private Bytes restored(Bytes key, Bytes value) {
+        try (Storage storage = StorageChoice.of("file").open(directory)) {
+            new KvMachine(storage.ordered())
+                    .apply(
+                            new AppliedState(1, 1, Bytes.EMPTY),
+                            new Command.Write(Op.Put.of(key, value)));
+            try (OrderedStore.View view = storage.ordered().view()) {
+                Pair before = view.scan(Space.HISTORY, null, null).next();
+                Pair after = margins.apply(key, before);
+                assertEquals(StoredHistory.change(before), StoredHistory.change(after));
+                return StoredHistory.value(after);
+            }
+        }
+    }
+
+    static Stream<Arguments> keys() {
+        KeyPath keys = new KeyPath(-7);
+        return Stream.of(
+                Arguments.of(keys.allocId(), 5_000L),
+                Arguments.of(keys.timestamp(), 7_000_000_000L),
+                Arguments.of(keys.allocatorTimestamp("dc-1"), 7_000_000_000L),
+                Arguments.of(keys.of("keyspaces/alloc_id"), 0L),
+                Arguments.of(keys.bootstrapTime(), 0L),
+                Arguments.of(Bytes.utf8("/app/1/alloc_id"), 0L));
+    }
+
+    @ParameterizedTest
+    @MethodSource("keys")
+    void onlyTheLimitsOfIdsAndTimestampsAreRaised(Bytes key, long margin) {
+        assertEquals(Bytes.ofLong(1_000 + margin), restored(key, Bytes.ofLong(1_000)));
+    }
+
+    @Test
+    void anIdNeverWraps() {
+        assertThrows(
+                OfflineException.class,
+                () -> restored(new KeyPath(1).allocId(), Bytes.ofLong(-4_000)));
+    }
+}

@@ -1,0 +1,208 @@
+package org.pdtoolkit.wire;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+
+/**
+ * JSON as plain values: {@code Map<String, Object>} in the order of the text, {@code List<Object>},
+ * {@code String}, {@code Boolean}, {@code Long}, {@code BigInteger}, {@code BigDecimal}, null.
+ */
+public final class JsonTree {
+    private static final int DEPTH_MAX = 64;
+    private static final int REQUEST_STRING_CHARS_MAX = 1 << 20;
+
+    private static final JsonFactory FACTORY =
+            factory(StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
+    private static final JsonFactory REQUEST_FACTORY = factory(REQUEST_STRING_CHARS_MAX);
+
+    /** A request body exceeds a limit. The message is meant for the client. */
+    public static final class LimitException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private LimitException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    private final JsonParser parser;
+    private final boolean request;
+
+    private JsonTree(JsonParser parser, boolean request) {
+        this.parser = parser;
+        this.request = request;
+    }
+
+    private static JsonFactory factory(int stringCharsMax) {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .streamReadConstraints(
+                        StreamReadConstraints.builder()
+                                .maxNestingDepth(DEPTH_MAX)
+                                .maxStringLength(stringCharsMax)
+                                .build())
+                .build();
+    }
+
+    /**
+     * @throws IllegalArgumentException it is not one JSON value
+     */
+    public static Object parse(Bytes json) {
+        return parse(json.toArray(), false);
+    }
+
+    /**
+     * Parses the body of a request. Unlike stored data, a request has limits on its strings and
+     * numbers, and unpaired surrogates become U+FFFD, as in Go.
+     *
+     * @throws LimitException if the body exceeds a limit
+     * @throws IllegalArgumentException if the body is not one JSON value
+     */
+    public static Object parseRequest(byte[] body) {
+        try {
+            return parse(body, true);
+        } catch (IllegalArgumentException e) {
+            if (e.getCause() instanceof StreamConstraintsException limit) {
+                // Jackson's message ends with the name of its own setting.
+                throw new LimitException(
+                        "json: " + limit.getOriginalMessage().replaceAll(", from `.*`", ""));
+            }
+            throw e;
+        }
+    }
+
+    private static Object parse(byte[] json, boolean request) {
+        try (JsonParser parser = (request ? REQUEST_FACTORY : FACTORY).createParser(json)) {
+            if (parser.nextToken() == null) {
+                throw new IllegalArgumentException("empty JSON");
+            }
+            Object value = new JsonTree(parser, request).read();
+            if (parser.nextToken() != null) {
+                throw new JsonParseException(
+                        parser, "more than one JSON value", parser.currentTokenLocation());
+            }
+            return value;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("invalid JSON: " + e.getMessage(), e);
+        }
+    }
+
+    private Object read() throws IOException {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, Object> fields = new LinkedHashMap<>();
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    String name = string(parser.currentName());
+                    parser.nextToken();
+                    fields.put(name, read());
+                }
+                yield fields;
+            }
+            case START_ARRAY -> {
+                List<Object> items = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    items.add(read());
+                }
+                yield items;
+            }
+            case VALUE_STRING -> string(parser.getText());
+            case VALUE_NUMBER_INT -> {
+                BigInteger number = parser.getBigIntegerValue();
+                yield number.bitLength() < Long.SIZE ? (Object) number.longValue() : finite(number);
+            }
+            case VALUE_NUMBER_FLOAT -> decimal();
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            default -> null;
+        };
+    }
+
+    private String string(String value) {
+        for (int i = 0; request && i < value.length(); i++) {
+            if (Character.isSurrogate(value.charAt(i))) {
+                int[] repaired =
+                        value.codePoints()
+                                .map(c -> Character.getType(c) == Character.SURROGATE ? 0xFFFD : c)
+                                .toArray();
+                return new String(repaired, 0, repaired.length);
+            }
+        }
+        return value;
+    }
+
+    private BigDecimal decimal() throws IOException {
+        double rounded = Double.parseDouble(parser.getText());
+        if (rounded == 0) {
+            // Exact arithmetic on 1e-999999999 would take hours.
+            return BigDecimal.valueOf(0, 1);
+        }
+        finite(rounded);
+        return parser.getDecimalValue();
+    }
+
+    /** Refuses a request with a number that Go cannot read into a {@code float64}. */
+    private Number finite(Number number) throws IOException {
+        if (request && Double.isInfinite(number.doubleValue())) {
+            throw new LimitException(
+                    "json: cannot unmarshal number "
+                            + parser.getText()
+                            + " into Go value of type float64");
+        }
+        return number;
+    }
+
+    /**
+     * Without blanks. A {@code Double} without a fraction is written as Go does, without a point.
+     */
+    public static Bytes encode(Object value) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    private static void write(JsonGenerator json, Object value) throws IOException {
+        if (value instanceof Map<?, ?> fields) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                json.writeFieldName((String) field.getKey());
+                write(json, field.getValue());
+            }
+            json.writeEndObject();
+        } else if (value instanceof List<?> items) {
+            json.writeStartArray();
+            for (Object item : items) {
+                write(json, item);
+            }
+            json.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            json.writeBoolean(flag);
+        } else if (value instanceof Double number) {
+            BigDecimal exact = BigDecimal.valueOf(number).stripTrailingZeros();
+            json.writeNumber(exact.scale() < 0 ? exact.setScale(0) : exact);
+        } else if (value instanceof Number number) {
+            json.writeNumber(number.toString());
+        } else if (value == null) {
+            json.writeNull();
+        } else {
+            json.writeString((String) value);
+        }
+    }
+}

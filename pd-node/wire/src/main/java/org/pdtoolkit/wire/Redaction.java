@@ -1,0 +1,40 @@
+package org.pdtoolkit.wire;
+
+/**
+ * How user data, such as region keys, appears in the log: {@code security.redact-info-log}. Every
+ * log statement that may contain user data passes that part through {@link #redact}.
+ */
+public enum Redaction {
+    /** Logged as it is. */
+    OFF,
+    /** Replaced by a question mark. */
+    ON,
+    /** Enclosed in ‹ and ›, which are doubled inside, so that a tool can remove it later. */
+    MARKER;
+
+    private static volatile Redaction current = OFF;
+
+    /** Sets the mode of this process. */
+    public static void use(Redaction mode) {
+        current = mode;
+    }
+
+    /** Returns the mode of this process. */
+    public static Redaction current() {
+        return current;
+    }
+
+    /** Returns user data in the form in which this process logs it. */
+    public static String redact(Object data) {
+        return current.apply(String.valueOf(data));
+    }
+
+    /** Returns user data in the form of this mode. */
+    public String apply(String data) {
+        return switch (this) {
+            case OFF -> data;
+            case ON -> "?";
+            case MARKER -> "‹" + data.replace("‹", "‹‹").replace("›", "››") + "›";
+        };
+    }
+}
