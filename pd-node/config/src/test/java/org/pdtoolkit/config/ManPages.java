@@ -32,21 +32,20 @@ final class ManPages {
         page.line("[\\fIflags\\fR]");
         page.section("DESCRIPTION");
         page.text(
-                "pd-node elects leaders with Raft, keeps a replicated key-value store that speaks"
-                        + " etcd's API, and serves timestamps, ids and the cluster's members as"
-                        + " TiKV's Placement Driver does. It takes the flags of pd-server and of"
-                        + " etcd, so that their command lines start it.");
+                "pd-node is a Placement Driver for TiKV. It serves timestamps and"
+                        + " ids, tracks stores and regions, and schedules replicas. It includes"
+                        + " a Raft-replicated key-value store with the etcd v3 API, and accepts"
+                        + " the flags of both pd-server and etcd.");
         page.text(
-                "Every flag is also a variable in the environment and a key in the file that"
-                        + " \\fB\\-\\-config\\fR names; see \\fBpd-node.conf\\fR(5). A flag wins"
-                        + " over the environment, the environment over the file. All of it is"
-                        + " checked before the data directory is touched, and all problems are"
-                        + " told at once.");
+                "Every flag is also an environment variable and a key in the"
+                        + " \\fB\\-\\-config\\fR file; see \\fBpd-node.conf\\fR(5). A flag"
+                        + " overrides the environment, which overrides the file. The"
+                        + " configuration is validated before the data directory is touched,"
+                        + " and all problems are reported together.");
         page.text(
-                "A data directory of pd-server or etcd is refused. pd-node keeps a text file in"
-                        + " member/wal of its own directory, on which those programs "
-                        + "fail instead of"
-                        + " bootstrapping a new cluster.");
+                "A data directory of pd-server or etcd is refused. pd-node keeps a"
+                        + " text file in member/wal of its own data directory, so that those"
+                        + " programs fail on it instead of bootstrapping a new cluster.");
         page.section("OPTIONS");
         for (Group group : Group.values()) {
             page.line(".SS " + group.title());
@@ -56,13 +55,13 @@ final class ManPages {
         page.item("\\fB\\-V\\fR, \\fB\\-\\-version", "Print the version and exit.");
         page.item("\\fB\\-h\\fR, \\fB\\-\\-help", "Print the flags and exit.");
         page.line(".SS Accepted for etcd's command lines");
-        page.text("Without effect, with a warning:");
+        page.text("Ignored with a warning:");
         page.text(flags(ForeignKeys.Effect.IGNORED));
         page.text(
-                "Refused as not supported yet unless empty, off or etcd's default, because etcd"
-                        + " would be stricter with them:");
+                "Refused unless empty, off or at etcd's default, because ignoring"
+                        + " them would be less secure than etcd:");
         page.text(flags(ForeignKeys.Effect.REFUSED));
-        page.text("Each may begin with \\fB\\-\\-experimental\\-\\fR as in etcd 3.5.");
+        page.text("Each may have the prefix \\fB\\-\\-experimental\\-\\fR, as in etcd" + " 3.5.");
         page.commandRest();
         page.commandExamples();
         return page.page.toString();
@@ -72,53 +71,59 @@ final class ManPages {
         section("ENVIRONMENT");
         item(
                 "\\fBPD_NODE_\\fR\\fINAME",
-                "Any flag, in capitals and with _ for each dash: PD_NODE_CLIENT_URLS.");
+                "Sets any flag. NAME is the flag in upper case with underscores, as"
+                        + " in PD_NODE_CLIENT_URLS.");
         item(
                 "\\fBETCD_\\fR\\fINAME",
-                "The same with etcd's spelling of a flag, as \\fBetcdctl member add\\fR prints it:"
-                        + " ETCD_INITIAL_CLUSTER. Counts after PD_NODE_\\fINAME\\fR, before the"
-                        + " file.");
+                "Sets a flag by etcd's name, as printed by \\fBetcdctl member"
+                        + " add\\fR: for example, ETCD_INITIAL_CLUSTER. Overrides the file, but"
+                        + " not PD_NODE_\\fINAME\\fR.");
         item(
                 "\\fBPD_NODE_JAVA_OPTS",
                 "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
                         + " By default the heap may grow to half the memory of the machine or"
                         + " container, up to about 30 GiB; set it where several members or other"
                         + " services share a machine.");
-        item("\\fBJAVA_HOME", "The JDK to run with, 17 or newer; by default the java of the path.");
-        item("\\fBJOURNAL_STREAM", "Set by systemd; log lines then begin with a priority.");
+        item("\\fBJAVA_HOME", "The JDK to use, 17 or later. Default: the java on the PATH.");
+        item("\\fBJOURNAL_STREAM", "Set by systemd. Log lines then start with a syslog priority.");
         item(
                 "\\fBNOTIFY_SOCKET\\fR, \\fBWATCHDOG_USEC",
-                "Set by systemd; it is then told when the node has started, what it is about, and"
-                        + " that it lives.");
+                "Set by systemd. pd-node then sends READY, STATUS and WATCHDOG"
+                        + " notifications.");
         section("SIGNALS");
-        item("\\fBSIGTERM\\fR, \\fBSIGINT", "Stop serving, give leadership up, and exit with 0.");
+        item("\\fBSIGTERM\\fR, \\fBSIGINT", "Stop serving, give up leadership, and exit with 0.");
         item(
                 "\\fBSIGHUP",
-                "Started by systemd: read the configuration again. The log level changes at once;"
-                        + " the log names what waits for the next start. Renewed certificates"
-                        + " need no signal. Started by anything else: the same as SIGTERM.");
-        section("SYSTEMD");
+                "Under systemd, reload the configuration. The log level changes"
+                        + " immediately, and the log lists the keys that need a restart."
+                        + " Renewed certificates need no signal. Outside systemd, the same as"
+                        + " SIGTERM.");
+        section("FILES");
         text(
-                "\\fIscripts/systemd/pd-node@.service\\fR is a unit for any number of members, and"
-                        + " says how to install it. A member counts as started when its ports and"
-                        + " its storage are open, with or without a quorum; \\fBpdctl wait"
-                        + " ready\\fR waits for a leader. \\fBsystemctl status\\fR shows whom it"
-                        + " follows. One whose disk or log is stuck is killed and started again."
-                        + " The watchdog is also fed while a new member waits in discovery or"
-                        + " join.");
+                "\\fIscripts/systemd/pd-node@.service\\fR is a systemd unit. The"
+                        + " guides in \\fIpd-node/docs\\fR cover bootstrap and membership"
+                        + " (CLUSTERING.md), TLS.md, SYSTEMD.md, PROXY.md, MONITORING.md,"
+                        + " STORAGE.md and BACKUP.md.");
         section("EXIT STATUS");
-        status(0, "Stopped by a signal; also after help, version and a good \\-\\-config\\-check.");
-        status(1, "Could not start, or had to stop: the last lines of the log say why.");
-        status(2, "The configuration has problems; nothing was started.");
-        status(10, "The configuration asks for what is not supported yet; nothing was started.");
+        status(
+                0,
+                "Stopped by a signal, or \\-\\-help, \\-\\-version or"
+                        + " \\-\\-config\\-check succeeded.");
+        status(
+                1,
+                "Startup failed or a fatal error occurred. The end of the log gives"
+                        + " the cause.");
+        status(2, "The configuration is invalid. Nothing was started.");
+        status(10, "The configuration uses an unsupported feature. Nothing was started.");
         status(
                 11,
-                "This member was removed from its cluster; its data directory is of no more use.");
+                "This member was removed from its cluster. Its data directory cannot"
+                        + " be reused.");
     }
 
     private void commandExamples() {
         section("EXAMPLES");
-        text("A cluster of one, data in ./default.pd1:");
+        text("A single member, with its data in ./default.pd1:");
         example("pd-node --name pd1");
         text("The first of three members:");
         example(
@@ -126,13 +131,13 @@ final class ManPages {
                 "  --client-urls http://10.0.1.11:2379 --peer-urls http://10.0.1.11:2380 \\",
                 "  --initial-cluster pd1=http://10.0.1.11:2380,pd2=http://10.0.1.12:2380,"
                         + "pd3=http://10.0.1.13:2380");
-        text("With etcd's spellings:");
+        text("With etcd's flag names:");
         example(
                 "pd-node --name infra0 --listen-client-urls http://127.0.0.1:2379 \\",
                 "  --advertise-client-urls http://127.0.0.1:2379");
         text(
-                "Three founders that find each other in a running cluster, each with a name, data"
-                        + " directory and URLs of its own:");
+                "One of three initial members that use a running cluster for"
+                        + " discovery. Each needs its own name, data directory and URLs:");
         example(
                 "etcdctl --endpoints 10.0.0.1:2379 put /_etcd/registry/blue/_config/size 3",
                 "pd-node --name pd1 --discovery-endpoints 10.0.0.1:2379 --discovery-token blue \\",
