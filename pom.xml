@@ -28,6 +28,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <classes.directory>classes</classes.directory>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
@@ -57,23 +58,23 @@
     <re2j.version>1.8</re2j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
-    <!-- The long simulations and soaks carry the tag "long"; scripts/test with the flag for long runs clears this. -->
+    <!-- Long simulations and soak tests have the tag "long". The long mode of scripts/test clears this property. -->
     <test.excluded.groups>long</test.excluded.groups>
-    <!-- Processes that share the test classes of a module. -->
+    <!-- Number of JVMs that run the test classes of a module concurrently. -->
     <test.forks>1</test.forks>
-    <!-- Only Linux has the large pages. A small metaspace would set off full collections. -->
+    <!-- Only Linux supports transparent huge pages. A small metaspace would trigger full collections. -->
     <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
     <test.jvm.brief>${test.jvm.memory} -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
     <test.jvm.arguments>${test.jvm.brief}</test.jvm.arguments>
-    <!-- For modules whose tests compute for long enough to gain from the JVM's second compiler, but not
-         from its most thorough work. -->
+    <!-- For modules whose tests run long enough to gain from the C2 compiler, but not from its most
+         expensive optimizations. -->
     <test.jvm.hasty>-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0 -XX:-UseLoopPredicate -XX:-PartialPeelLoop</test.jvm.hasty>
     <test.jvm.computing>${test.jvm.memory} ${test.jvm.hasty} -Dpd.verify=true</test.jvm.computing>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- First: without it an older JUnit platform can win through another BOM, and no test runs. -->
+      <!-- Must come first: otherwise another BOM can select an older JUnit platform, and no test runs. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -176,7 +177,7 @@
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
       </dependency>
-      <!-- log4j-core's class files name it; without it javac warns, and warnings end the build. -->
+      <!-- log4j-core's class files refer to these annotations. Without them javac warns, which fails the build. -->
       <dependency>
         <groupId>org.osgi</groupId>
         <artifactId>org.osgi.annotation.versioning</artifactId>
@@ -219,8 +220,9 @@
   </dependencies>
 
   <build>
+    <outputDirectory>${project.build.directory}/${classes.directory}</outputDirectory>
     <extensions>
-      <!-- Names the platform that protoc is fetched for. -->
+      <!-- Detects the platform for which protoc is downloaded. -->
       <extension>
         <groupId>kr.motd.maven</groupId>
         <artifactId>os-maven-plugin</artifactId>
@@ -250,7 +252,7 @@
             <compilerArgs>
               <arg>-Xlint:all,-classfile</arg>
               <arg>-Werror</arg>
-              <!-- Joining strings through invokedynamic builds classes at first use: at a start, in a failover. -->
+              <!-- String concatenation with invokedynamic generates classes on first use, which slows startup and failover. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -260,7 +262,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Surefire fills in the number of the fork here, but not in systemPropertyVariables. -->
+            <!-- Surefire substitutes the fork number in argLine, but not in systemPropertyVariables. -->
             <argLine>${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber}</argLine>
             <forkCount>${test.forks}</forkCount>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
@@ -297,7 +299,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>0.6.1</version>
           <configuration>
-            <!-- Otherwise every build writes the sources again, and all that depends on them is compiled anew. -->
+            <!-- Otherwise every build regenerates the sources and recompiles all modules that depend on them. -->
             <checkStaleness>true</checkStaleness>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
             <pluginId>grpc-java</pluginId>
@@ -331,8 +333,8 @@
                   <excludes>
                     <exclude>junit:junit</exclude>
                     <exclude>log4j:log4j</exclude>
-                    <!-- Its HTTP codecs have known faults that a client needs no login for. No
-                         plugin knows such faults offline: add a line here for each that applies. -->
+                    <!-- These HTTP codecs have vulnerabilities that need no authentication. No plugin
+                         checks for vulnerabilities offline, so add a line for each one that applies. -->
                     <exclude>io.netty:netty-codec*:(,4.2.18.Final]</exclude>
                   </excludes>
                 </bannedDependencies>
@@ -346,7 +348,21 @@
 
   <profiles>
     <profile>
-      <!-- Left out by the first scripts/build. A module that is changed later is compiled whole, with it. -->
+      <!-- The first scripts/build skips Error Prone to save time. Its classes go to a separate directory and leave
+           no incremental state, so the next build compiles every module with Error Prone. -->
+      <id>no-analysis</id>
+      <activation>
+        <property>
+          <name>analysis.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <classes.directory>classes-without-analysis</classes.directory>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Compiles with Error Prone. -->
       <id>analysis</id>
       <activation>
         <property>
@@ -360,7 +376,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <dependencies>
-                <!-- On the processor path Error Prone would be loaded anew for each compilation. -->
+                <!-- On the processor path, Error Prone would be reloaded for each compilation. -->
                 <dependency>
                   <groupId>org.codehaus.plexus</groupId>
                   <artifactId>plexus-compiler-javac-errorprone</artifactId>
@@ -387,7 +403,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Left out by scripts/build: Maven would fetch these plugins even to skip them. -->
+      <!-- scripts/build disables this profile, because Maven downloads a plugin even to skip it. -->
       <id>style</id>
       <activation>
         <property>
@@ -456,7 +472,7 @@
       </build>
     </profile>
     <profile>
-      <!-- scripts/test, quickly: what is slow and what starts processes waits for the whole suite. -->
+      <!-- The quick mode of scripts/test: excludes slow tests and tests that start processes. -->
       <id>quick</id>
       <activation>
         <property>
@@ -469,7 +485,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- scripts/test keeps the file up to date: with it, nothing has changed since the tests passed. -->
+      <!-- Skips the tests of a module that has not changed since they passed. scripts/test maintains the file. -->
       <id>passed</id>
       <activation>
         <property>

@@ -16,7 +16,7 @@
   <description>Scenarios over real processes, architecture rules, benchmarks.</description>
 
   <properties>
-    <!-- Most of the time these tests wait for processes they have started. -->
+    <!-- These tests spend most of their time waiting for the processes that they start. -->
     <test.forks>3</test.forks>
   </properties>
 
@@ -42,7 +42,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only so that it is packaged before these tests run it; nothing of it is on their class path. -->
+    <!-- Makes Maven package pdctl before these tests run it. It adds nothing to their class path. -->
     <dependency>
       <groupId>org.pdtoolkit</groupId>
       <artifactId>pdctl</artifactId>
@@ -61,7 +61,7 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Behind jetcd, of which it holds an older copy; no test JVM has both, see below. -->
+    <!-- Listed after jetcd, of which it bundles an older copy. No test JVM gets both; see the executions below. -->
     <dependency>
       <groupId>org.tikv</groupId>
       <artifactId>tikv-client-java</artifactId>
@@ -104,15 +104,33 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- So the tests of whole clusters come early: they take longest. Those of the structure come
-               first, while the others wait for the archive of the nodes' classes. -->
+          <!-- Starts the cluster tests early, because they take longest. The structure tests run first,
+               while the other forks wait for the nodes' class-data archive. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>${test.excluded.groups},tikv-client</excludedGroups>
+              <excludedGroups>${test.excluded.groups},tikv-client,golden</excludedGroups>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- GoldenTest runs many clusters concurrently, so no other test runs beside it. -->
+            <id>golden-test</id>
+            <phase>test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>golden</groups>
+              <includes>
+                <include>**/GoldenTest.java</include>
+              </includes>
+              <forkCount>1</forkCount>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
               </classpathDependencyExcludes>
@@ -126,7 +144,7 @@
             </goals>
             <configuration>
               <groups>tikv-client</groups>
-              <!-- The other classes cannot even be looked at without jetcd. -->
+              <!-- Test discovery cannot load the other classes without jetcd. -->
               <includes>
                 <include>**/tikv/*Test.java</include>
               </includes>
@@ -181,6 +199,12 @@
                     <include>**/structure/*Test.java</include>
                     <include>**/docs/*Test.java</include>
                   </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>golden-test</id>
+                <configuration>
+                  <skip>true</skip>
                 </configuration>
               </execution>
               <execution>

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 /** Checks that DIFFERENCES.md explains exactly the deviations from the recorded pd-ctl sessions. */
 class CompatPageTest {
     private static final Path PAGE = Path.of("..", "pd-node", "docs", "DIFFERENCES.md");
-    private static final Path DEVIATIONS = Path.of("..", "pd-node", "docs", "ctl-deviations.txt");
+    private static final Path DEVIATIONS =
+            Path.of(
+                    "../pd-node/tests/src/test/resources",
+                    "org/pdtoolkit/tests/golden/ctl-deviations.txt");
     private static final Pattern REASON = Pattern.compile("<!-- reason: (.*) -->");
 
     @Test

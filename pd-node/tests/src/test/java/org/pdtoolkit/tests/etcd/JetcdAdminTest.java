@@ -437,7 +437,7 @@ class JetcdAdminTest {
 
     @Test
     void aCertificateNamesItsUser() throws Exception {
-        assumeTrue(transport() == JetcdCluster.Transport.TLS);
+        assumeTrue(transport() == JetcdCluster.Transport.TLS, "not applicable: needs TLS");
         try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
             KV kv = users.anonymous().getKVClient();
             Auth auth = users.root().getAuthClient();

@@ -1,0 +1,81 @@
+package org.pdtoolkit.tests.golden;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Recorded scenarios that one player replays. The sets with the slowest scenarios come first. */
+enum RecordingSet {
+    /** etcdctl commands and HTTP requests, recorded with etcd. */
+    ETCD("wire/etcd-golden", 60),
+    /** pd-ctl commands, recorded with PD and replayed with pdctl. */
+    CTL("pd-http/golden", 10),
+    /** The HTTP requests of the same scenarios, replayed without pdctl. */
+    HTTP("pd-http/golden", 10),
+    /** gRPC calls and the commands that scheduling sends to stores, recorded with PD. */
+    GRPC("wire/pd-golden", 10);
+
+    /** The folder {@code shared} beside the repository, unless a system property names another. */
+    private static final Path SHARED =
+            Path.of(System.getProperty("golden.shared", "../../../shared"))
+                    .toAbsolutePath()
+                    .normalize();
+
+    private final String folder;
+    private final int ports;
+
+    RecordingSet(String folder, int ports) {
+        this.folder = folder;
+        this.ports = ports;
+    }
+
+    /** Returns the name used in {@code -Dgolden}, in deviation lists and in reports. */
+    String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    Path folder() {
+        return SHARED.resolve(folder);
+    }
+
+    /** Returns the number of consecutive ports that one scenario needs. */
+    int ports() {
+        return ports;
+    }
+
+    List<Scenario> scenarios() throws IOException {
+        try (Stream<Path> files = Files.walk(folder(), 2)) {
+            return files.filter(file -> file.toString().endsWith(".jsonl"))
+                    .sorted()
+                    .map(file -> new Scenario(this, file))
+                    .toList();
+        }
+    }
+
+    /** Returns the ids that occur in no scenario of this set. */
+    List<String> unknownCases(Set<String> ids) throws IOException {
+        List<String> unknown = new ArrayList<>(ids);
+        for (Scenario scenario : scenarios()) {
+            String text = Files.readString(scenario.file());
+            unknown.removeIf(id -> id.startsWith(scenario.name()) && text.contains('"' + id + '"'));
+        }
+        return unknown;
+    }
+
+    /** A file of cases that are played in order on a new cluster. */
+    record Scenario(RecordingSet set, Path file) {
+        String name() {
+            return file.getFileName().toString().replace(".jsonl", "");
+        }
+
+        @Override
+        public String toString() {
+            return set.id() + "/" + name();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package org.pdtoolkit.tests.golden;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.Ports;
+
+/** Replays one scenario on a new cluster by running the resource {@code play.py}. */
+record Replay(Scenario scenario, Tools tools, Deviations deviations) {
+    /** Holds the logs of failed attempts. */
+    static final Path OUTPUT = Path.of("target", "golden").toAbsolutePath();
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int TIMEOUT_MINUTES = 10;
+
+    /** The lowest bcrypt cost keeps a hundred logins cheap. */
+    private static final List<String> ETCD_FLAGS = List.of("--etcd-only", "--bcrypt-cost=4");
+
+    /** Store config sync would connect to the status addresses of the recorded stores. */
+    private static final List<String> PD_FLAGS = List.of("--sync-store-config=false");
+
+    /** Port ranges of running scenarios, first port to end. A stopped node's port looks free. */
+    private static final Map<Integer, Integer> RESERVED = new HashMap<>();
+
+    /**
+     * The outcome of one attempt.
+     *
+     * @param differences by id of each compared case; an empty string for a match
+     * @param skipped the reason by id of each case that was not compared
+     * @param problems empty if the attempt passed
+     */
+    record Result(
+            Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}
+
+    Result run() throws IOException, InterruptedException {
+        Path directory =
+                Files.createTempDirectory(
+                        Files.createDirectories(OUTPUT),
+                        scenario.toString().replace('/', '-') + "-");
+        long begin = System.nanoTime();
+        int port = reservePorts(scenario.set().ports());
+        try {
+            play(directory, port);
+        } finally {
+            releasePorts(port);
+        }
+        Result result = readResult(directory);
+        if (result.problems().isEmpty()) {
+            delete(directory);
+        } else {
+            result.problems().add("logs: " + directory);
+        }
+        System.out.printf(
+                "%s %s in %d s%n",
+                scenario,
+                result.problems().isEmpty() ? "passed" : "failed",
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin));
+        result.problems().forEach(System.out::println);
+        return result;
+    }
+
+    private void play(Path directory, int port) throws IOException, InterruptedException {
+        RecordingSet set = scenario.set();
+        JSON.writeValue(
+                directory.resolve("job.json").toFile(),
+                Map.of(
+                        "set", set.id(),
+                        "player", set.folder().resolve("replay.py").toString(),
+                        "scenario", scenario.file().toString(),
+                        "server",
+                                NodeProcess.command(
+                                        set == RecordingSet.ETCD ? ETCD_FLAGS : PD_FLAGS),
+                        "client", tools.client(),
+                        "port", port,
+                        "ports", set.ports(),
+                        "deviations", deviations.cases(),
+                        "directory", directory.toString(),
+                        "result", directory.resolve("result.json").toString()));
+        try (InputStream script = Replay.class.getResourceAsStream("play.py")) {
+            Files.copy(script, directory.resolve("play.py"));
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder("python3", "-u", "play.py", "job.json")
+                        .directory(directory.toFile())
+                        .redirectInput(new File("/dev/null"))
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("player.log").toFile());
+        // The user's own settings for pd-node and pdctl must not affect the replay.
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.matches("(PD|PDCTL|ETCD)_.*"));
+        environment.put("XDG_CONFIG_HOME", directory.toString());
+        environment.put("XDG_STATE_HOME", directory.toString());
+        environment.put("TMPDIR", directory.toString());
+        Process player = builder.start();
+        Thread killOnExit = new Thread(() -> kill(player));
+        Runtime.getRuntime().addShutdownHook(killOnExit);
+        try {
+            if (!player.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+                System.err.println(scenario + " timed out after " + TIMEOUT_MINUTES + " minutes");
+            }
+        } finally {
+            kill(player);
+            Runtime.getRuntime().removeShutdownHook(killOnExit);
+        }
+    }
+
+    private static void kill(Process player) {
+        List<ProcessHandle> children = player.descendants().toList();
+        player.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private Result readResult(Path directory) throws IOException {
+        Map<String, String> differences = new TreeMap<>();
+        Map<String, String> skipped = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        File file = directory.resolve("result.json").toFile();
+        if (!file.exists()) {
+            problems.add(
+                    "the player failed or timed out:\n"
+                            + Files.readString(directory.resolve("player.log")));
+            return new Result(differences, skipped, problems);
+        }
+        JSON.readValue(file, new TypeReference<Map<String, String>>() {})
+                .forEach(
+                        (id, difference) -> {
+                            if (difference == null) {
+                                skipped.put(id, "not applicable: snapshots are not bbolt files");
+                            } else if (tools.unsupportedCases().contains(id)) {
+                                skipped.put(id, "case needs etcdctl 3.6 or later");
+                            } else {
+                                differences.put(id, difference);
+                            }
+                        });
+        problems.addAll(deviations.check(differences));
+        return new Result(differences, skipped, problems);
+    }
+
+    private static int reservePorts(int count) throws InterruptedException {
+        while (true) {
+            synchronized (RESERVED) {
+                int first = Ports.free(count);
+                if (RESERVED.entrySet().stream()
+                        .allMatch(
+                                range ->
+                                        first >= range.getValue()
+                                                || first + count <= range.getKey())) {
+                    RESERVED.put(first, first + count);
+                    return first;
+                }
+            }
+            Thread.sleep(10);
+        }
+    }
+
+    private static void releasePorts(int first) {
+        synchronized (RESERVED) {
+            RESERVED.remove(first);
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
