@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * The persisted cluster metadata, by path. A path is the key without {@code /pd/<cluster id>/}.
@@ -19,13 +20,13 @@ public final class Records {
     private static final int PADDED_DIGITS = 20;
 
     /** Path of the metapb.Cluster, which exists once the cluster is bootstrapped. */
-    public static final String CLUSTER = "raft";
+    public static final String CLUSTER = KeyPath.CLUSTER;
 
     /** Path prefix of the metapb.Store records, followed by the store id. */
-    public static final String STORES = "raft/s/";
+    public static final String STORES = KeyPath.STORES;
 
     /** Path of the configuration, stored as JSON. */
-    public static final String CONFIG = "config";
+    public static final String CONFIG = KeyPath.CONFIG;
 
     private final TreePMap<String, Bytes> values;
 
@@ -39,7 +40,7 @@ public final class Records {
 
     /** Returns the path of a store's record. */
     public static String store(long id) {
-        return STORES + padded(id);
+        return KeyPath.storePath(id);
     }
 
     /** Returns the id zero-padded to 20 digits, as used in most paths. */

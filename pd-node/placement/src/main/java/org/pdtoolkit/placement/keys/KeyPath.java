@@ -1,16 +1,161 @@
 package org.pdtoolkit.placement.keys;
 
+import java.util.Locale;
+import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.placement.Records;
 
 /**
- * Every key that the placement layer writes, in PD's layout.
+ * Names every key that PD's services use in the replicated KV store, in PD's layout. A u64 value is
+ * eight big-endian bytes.
  *
- * <p>Thread: safe, immutable.
+ * <p>A {@code String} is a <em>path</em>: a key without the prefix {@code /pd/<cluster id>/}.
+ * {@link #of} and {@code PdKv.key} turn a path into a key. A {@link Bytes} is a complete key. A
+ * path or key that ends in a slash is a prefix.
+ *
+ * <p>Source: PD's {@code pkg/utils/keypath}. Thread: safe, immutable.
  */
 public final class KeyPath {
-    /** Key of the cluster id, a big-endian u64. The id is part of the prefix of all other keys. */
+    // Cluster, stores and regions
+
+    /** Common prefix of the cluster id key and of all paths. */
+    public static final Bytes PD_ROOT = Bytes.utf8("/pd/");
+
+    /** The cluster id, a u64. */
     public static final Bytes CLUSTER_ID = Bytes.utf8("/pd/cluster_id");
+
+    /** The metapb.Cluster, which exists once the cluster is bootstrapped. */
+    public static final String CLUSTER = "raft";
+
+    /** One metapb.Store per store; see {@link #storePath}. */
+    public static final String STORES = "raft/s/";
+
+    /** Leader and region weights of stores; see {@link #storeWeightPath}. */
+    public static final String STORE_WEIGHTS = "schedule/store_weight/";
+
+    /** One metapb.Region per region; see {@link #regionPath}. */
+    public static final String REGIONS = "raft/r/";
+
+    /** The min resolved TS of all stores, in lower-case hex. */
+    public static final String MIN_RESOLVED_TS = "raft/min_resolved_ts";
+
+    /** The external timestamp, in lower-case hex. */
+    public static final String EXTERNAL_TIMESTAMP = "raft/external_timestamp";
+
+    /** The state of dr-auto-sync replication, as JSON. */
+    public static final String DR_STATE = "replication_mode/dr-auto-sync";
+
+    // Configuration and scheduling
+
+    /** The replicated configuration, as JSON. */
+    public static final String CONFIG = "config";
+
+    /** "true" once the configuration has been initialized from a member's configuration file. */
+    public static final String CONFIG_SEEDED = "config_seeded";
+
+    /** All temporary settings with their expiry times, as JSON. */
+    public static final String CONFIG_TTL = "config_ttl";
+
+    /** One JSON configuration per scheduler, by scheduler name. */
+    public static final String SCHEDULER_CONFIGS = "scheduler_config/";
+
+    /** One JSON placement rule per path; see {@link #rulePath}. */
+    public static final String RULES = "rules/";
+
+    /** One JSON rule group per group id. */
+    public static final String RULE_GROUPS = "rule_group/";
+
+    /** One JSON region label rule per rule id. */
+    public static final String REGION_LABELS = "region_label/";
+
+    /** One JSON affinity group per group id. */
+    public static final String AFFINITY_GROUPS = "affinity_groups/";
+
+    // Keyspaces and garbage collection
+
+    /** One keyspacepb.KeyspaceMeta per keyspace; see {@link #keyspaceMetaPath}. */
+    public static final String KEYSPACE_METAS = "keyspaces/meta/";
+
+    /** One decimal keyspace id per keyspace name. */
+    public static final String KEYSPACE_IDS = "keyspaces/id/";
+
+    /** The last allocated keyspace id, a u64. */
+    public static final String KEYSPACE_ALLOC_ID = "keyspaces/alloc_id";
+
+    /** The status of each meta-service group; see {@link #metaServiceGroupPath}. */
+    public static final String META_SERVICE_GROUPS = "meta_service_groups/";
+
+    /** A decimal counter that every change of the GC state increments. */
+    public static final String GC_REVISION = "gc/gc_state_revision";
+
+    /** The GC safe point of unified GC, in lower-case hex. */
+    public static final String GC_SAFE_POINT = "gc/safe_point";
+
+    /** One JSON GC barrier (service safe point) of unified GC per barrier id. */
+    public static final String GC_BARRIERS = "gc/safe_point/service/";
+
+    /** One JSON global GC barrier per barrier id. */
+    public static final String GLOBAL_GC_BARRIERS = "gc/global_gc_barriers/";
+
+    /** The decimal txn safe point of unified GC. TiDB and its clients read this key directly. */
+    public static final Bytes TXN_SAFE_POINT = Bytes.utf8("/tidb/store/gcworker/saved_safe_point");
+
+    /** One decimal min start TS per TiDB instance. TiDB writes these keys; PD only reads them. */
+    public static final Bytes MIN_START_TS = Bytes.utf8("/tidb/server/minstartts/");
+
+    // Resource groups. TiDB watches the settings and the controller key.
+
+    /** One resource_manager.ResourceGroup per group name, for groups without a keyspace. */
+    public static final Bytes RESOURCE_GROUP_SETTINGS = Bytes.utf8("resource_group/settings/");
+
+    /** One JSON token bucket state per group name, for groups without a keyspace. */
+    public static final Bytes RESOURCE_GROUP_STATES = Bytes.utf8("resource_group/states/");
+
+    /** One resource_manager.ResourceGroup per {@code <keyspace id>/<group name>}. */
+    public static final Bytes KEYSPACE_RESOURCE_GROUP_SETTINGS =
+            Bytes.utf8("resource_group/keyspace/settings/");
+
+    /** One JSON token bucket state per {@code <keyspace id>/<group name>}. */
+    public static final Bytes KEYSPACE_RESOURCE_GROUP_STATES =
+            Bytes.utf8("resource_group/keyspace/states/");
+
+    /** One JSON service limit per decimal keyspace id. */
+    public static final Bytes KEYSPACE_SERVICE_LIMITS =
+            Bytes.utf8("resource_group/keyspace/service_limits/");
+
+    /** The configuration of the resource controller, as JSON. */
+    public static final Bytes RESOURCE_CONTROLLER = Bytes.utf8("resource_group/controller");
+
+    // Maintenance, access control and client data
+
+    /** The running maintenance task, as JSON. */
+    public static final String MAINTENANCE_TASK = "maintenance/task";
+
+    /** "on" while stores are being restored from disk snapshots. */
+    public static final String SNAPSHOT_RECOVERING = "cluster/markers/snapshot-recovering";
+
+    /** "on" while a point-in-time restore is running. */
+    public static final String PITR_RESTORE_MODE = "cluster/markers/pitr-restore-mode";
+
+    /** The audit and rate limit settings, as JSON. */
+    public static final String SERVICE_MIDDLEWARE = "service_middleware";
+
+    /** The number and hash of the last audit entry, separated by a space. */
+    public static final String AUDIT_HEAD = "audit/head";
+
+    /** One JSON audit entry per entry number; see {@link #auditEntryPath}. */
+    public static final String AUDIT_LOG = "audit/log/";
+
+    /** Items that clients store through the global config calls. The values are opaque. */
+    public static final Bytes GLOBAL_CONFIG = Bytes.utf8("/global/config/");
+
+    /**
+     * Matches the keys {@link #allocId}, {@link #timestamp} and {@link #allocatorTimestamp} of any
+     * cluster. Group 1 matches only for {@link #allocId}.
+     */
+    public static final Pattern ALLOCATION_LIMITS =
+            Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
+
+    private static final int ID_DIGITS = 20;
 
     private final String root;
 
@@ -18,7 +163,67 @@ public final class KeyPath {
      * @param clusterId the unsigned cluster id
      */
     public KeyPath(long clusterId) {
-        root = "/pd/" + Long.toUnsignedString(clusterId) + '/';
+        root = PD_ROOT.toUtf8() + Long.toUnsignedString(clusterId) + '/';
+    }
+
+    /** Returns the path of a metapb.Store. */
+    public static String storePath(long storeId) {
+        return STORES + padded(storeId);
+    }
+
+    /** Returns the path of a store's leader weight or region weight, a decimal number. */
+    public static String storeWeightPath(long storeId, boolean leader) {
+        return STORE_WEIGHTS + padded(storeId) + (leader ? "/leader" : "/region");
+    }
+
+    /** Returns the path of a metapb.Region. */
+    public static String regionPath(long regionId) {
+        return REGIONS + padded(regionId);
+    }
+
+    /** Returns the path of a JSON placement rule. */
+    public static String rulePath(String groupId, String ruleId) {
+        return RULES + Bytes.utf8(groupId).toHex() + '-' + Bytes.utf8(ruleId).toHex();
+    }
+
+    /** Returns the path of a keyspacepb.KeyspaceMeta. */
+    public static String keyspaceMetaPath(long keyspaceId) {
+        return KEYSPACE_METAS + paddedKeyspace(keyspaceId);
+    }
+
+    /** Returns the path of a meta-service group's JSON status. */
+    public static String metaServiceGroupPath(String groupId) {
+        return META_SERVICE_GROUPS + groupId + "/status";
+    }
+
+    /** Returns the path of the JSON GC safe point of a keyspace with keyspace-level GC. */
+    public static String gcSafePointPath(long keyspaceId) {
+        return "keyspaces/gc_safe_point/" + paddedKeyspace(keyspaceId);
+    }
+
+    /** Returns the counterpart of {@link #GC_BARRIERS} for a keyspace with keyspace-level GC. */
+    public static String gcBarriersPath(long keyspaceId) {
+        return "keyspaces/service_safe_point/" + paddedKeyspace(keyspaceId) + '/';
+    }
+
+    /** Returns the counterpart of {@link #TXN_SAFE_POINT} for a keyspace with keyspace-level GC. */
+    public static Bytes txnSafePoint(long keyspaceId) {
+        return tidbNamespace(keyspaceId).concat(TXN_SAFE_POINT);
+    }
+
+    /** Returns the counterpart of {@link #MIN_START_TS} for a keyspace with keyspace-level GC. */
+    public static Bytes minStartTs(long keyspaceId) {
+        return tidbNamespace(keyspaceId).concat(MIN_START_TS);
+    }
+
+    /** Returns the path of a JSON audit entry. */
+    public static String auditEntryPath(long number) {
+        return AUDIT_LOG + padded(number);
+    }
+
+    /** Returns whether a key below {@link #localTso} is an {@link #allocatorTimestamp} key. */
+    public static boolean isAllocatorTimestamp(Bytes key) {
+        return key.toUtf8().endsWith("/timestamp");
     }
 
     /** Returns the key for a path below {@code /pd/<cluster id>/}. */
@@ -51,14 +256,17 @@ public final class KeyPath {
         return of("member/");
     }
 
+    /** Returns the key for the directory of a member's executable, a string. */
     public Bytes deployPath(long memberId) {
         return member(memberId, "deploy_path");
     }
 
+    /** Returns the key for the Git commit of a member's build, a string. */
     public Bytes gitHash(long memberId) {
         return member(memberId, "git_hash");
     }
 
+    /** Returns the key for a member's version, a string. */
     public Bytes binaryVersion(long memberId) {
         return member(memberId, "binary_version");
     }
@@ -90,6 +298,7 @@ public final class KeyPath {
         return of("lts/");
     }
 
+    /** Returns the key for a datacentre's decimal Local TSO suffix. */
     public Bytes suffix(String dc) {
         return of("lts/" + dc);
     }
@@ -116,8 +325,9 @@ public final class KeyPath {
         return of("elections/");
     }
 
+    /** Returns the key for the record of one election; see {@code ElectionHistory}. */
     public Bytes election(long leaderRevision) {
-        return of(String.format("elections/%020d", leaderRevision));
+        return of("elections/" + padded(leaderRevision));
     }
 
     /**
@@ -129,7 +339,7 @@ public final class KeyPath {
 
     /** Returns the key of the metapb.Cluster, which exists once the cluster is bootstrapped. */
     public Bytes cluster() {
-        return of(Records.CLUSTER);
+        return of(CLUSTER);
     }
 
     /** Returns the key for the bootstrap time, a u64 in Unix nanoseconds. */
@@ -139,12 +349,12 @@ public final class KeyPath {
 
     /** Returns the key of a metapb.Store. */
     public Bytes store(long storeId) {
-        return of(Records.store(storeId));
+        return of(storePath(storeId));
     }
 
     /** Returns the key of a metapb.Region. */
     public Bytes region(long regionId) {
-        return of("raft/r/" + Records.padded(regionId));
+        return of(regionPath(regionId));
     }
 
     /**
@@ -160,8 +370,9 @@ public final class KeyPath {
         return of("record_writer/journal/");
     }
 
+    /** Returns the key for one batch of staged writes; see {@code RecordBatch}. */
     public Bytes journalBatch(int number) {
-        return of("record_writer/journal/" + Records.padded(number));
+        return of("record_writer/journal/" + padded(number));
     }
 
     /** Returns the commit key, an empty key that exists once all batches are in the journal. */
@@ -171,5 +382,18 @@ public final class KeyPath {
 
     private Bytes member(long memberId, String leaf) {
         return of("member/" + Long.toUnsignedString(memberId) + '/' + leaf);
+    }
+
+    private static Bytes tidbNamespace(long keyspaceId) {
+        return Bytes.utf8("/keyspaces/tidb/" + keyspaceId);
+    }
+
+    private static String padded(long id) {
+        String digits = Long.toUnsignedString(id);
+        return "0".repeat(ID_DIGITS - digits.length()) + digits;
+    }
+
+    private static String paddedKeyspace(long keyspaceId) {
+        return String.format(Locale.ROOT, "%08d", keyspaceId);
     }
 }

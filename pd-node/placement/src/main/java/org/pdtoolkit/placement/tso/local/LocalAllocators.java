@@ -21,6 +21,7 @@ import org.pdtoolkit.placement.PdDatacentres.Passed;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.KeyWatch;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
@@ -103,7 +104,7 @@ public final class LocalAllocators {
     // --- watching the KV store
 
     private void changed(WatchListener.Event change) {
-        boolean window = change.pair().key().toUtf8().endsWith("/timestamp");
+        boolean window = KeyPath.isAllocatorTimestamp(change.pair().key());
         // Each lease replacement rewrites the allocator key; that needs no reload.
         boolean kept =
                 change.type() == WatchListener.EventType.PUT
