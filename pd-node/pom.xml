@@ -17,6 +17,7 @@
   <description>The server process and its layers.</description>
 
   <modules>
+    <module>units</module>
     <module>raft</module>
     <module>kv</module>
     <module>member</module>

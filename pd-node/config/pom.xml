@@ -18,6 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-units</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-member</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -20,6 +20,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-units</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Only its Bytes class is used. -->
     <dependency>
       <groupId>org.pdtoolkit</groupId>

@@ -4,8 +4,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
 
 /**
  * Kind of token that users get.
@@ -56,6 +54,6 @@ public record AuthToken(
                 method,
                 Optional.ofNullable(options.get("pub-key")).map(Path::of),
                 Optional.ofNullable(options.get("priv-key")).map(Path::of),
-                ttl == null ? TTL_MILLIS : Quantity.parseMillis(ttl));
+                ttl == null ? TTL_MILLIS : ConfigDuration.parseMillis(ttl));
     }
 }

@@ -1,8 +1,5 @@
 package org.pdtoolkit.config;
 
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
-
 /**
  * What auto-compaction keeps.
  *
@@ -29,9 +26,9 @@ public record AutoCompaction(Mode mode, long retention) {
     /** As in etcd a duration counts, too: as so many revisions as it has nanoseconds. */
     private static long revisions(String retention) throws ConfigValueException {
         try {
-            return Quantity.isWholeNumber(retention)
+            return ConfigDuration.isWholeNumber(retention)
                     ? Long.parseLong(retention)
-                    : Math.multiplyExact(Quantity.parseMillis(retention), 1_000_000L);
+                    : Math.multiplyExact(ConfigDuration.parseMillis(retention), 1_000_000L);
         } catch (ConfigValueException | ArithmeticException e) {
             throw new ConfigValueException(
                     "error parsing CompactionRetention: expected a number of revisions, got \""
@@ -45,10 +42,10 @@ public record AutoCompaction(Mode mode, long retention) {
         switch (mode) {
             case "periodic":
                 try {
-                    boolean bare = Quantity.isWholeNumber(retention);
+                    boolean bare = ConfigDuration.isWholeNumber(retention);
                     return new AutoCompaction(
                             Mode.PERIODIC,
-                            Quantity.parseMillis(bare ? retention + "h" : retention));
+                            ConfigDuration.parseMillis(bare ? retention + "h" : retention));
                 } catch (ConfigValueException e) {
                     throw new ConfigValueException(
                             "error parsing CompactionRetention: " + e.getMessage());

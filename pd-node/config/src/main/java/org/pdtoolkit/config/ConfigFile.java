@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /**
  * Reads a TOML or YAML file into dotted keys and their values, which are validated later, all at

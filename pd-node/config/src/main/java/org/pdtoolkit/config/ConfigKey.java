@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /**
  * One row of the {@link ConfigSchema}: everything that parsing, checking, help and manual need to

@@ -17,8 +17,6 @@ import java.util.Set;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.StorageFormat;
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
 
 /**
  * The one way to a {@link NodeConfig}: flags, then environment, then file, then defaults, each key
@@ -159,7 +157,7 @@ public final class ConfigLoader {
     private void demandUnit(ConfigKey<?> row, String text) throws ConfigValueException {
         boolean pdNamed =
                 sources.origin(row).toLowerCase(Locale.ROOT).replace('_', '-').contains(row.name());
-        if (PD_DURATIONS.contains(row) && pdNamed && Quantity.isWholeNumber(text)) {
+        if (PD_DURATIONS.contains(row) && pdNamed && ConfigDuration.isWholeNumber(text)) {
             throw new ConfigValueException(
                     "no unit in \"%1$s\"; write \"%1$ss\" or \"%1$sms\"".formatted(text));
         }

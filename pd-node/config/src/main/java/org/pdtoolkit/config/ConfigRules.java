@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageException;
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * Rules that need more than one key. They only read: nothing is created, bound or opened for
@@ -134,7 +133,7 @@ final class ConfigRules {
         if (used != given) {
             warnings.add(
                     "tso-update-physical-interval is "
-                            + Quantity.formatMillis(used)
+                            + GoDuration.formatCompact(used)
                             + ": it is from 1ms to 10s");
         }
     }
@@ -239,7 +238,7 @@ final class ConfigRules {
                     AutoCompaction.parse(
                             config.find(ConfigSchema.AUTO_COMPACTION_MODE).orElseThrow(),
                             retention);
-            boolean time = !Quantity.isWholeNumber(retention);
+            boolean time = !ConfigDuration.isWholeNumber(retention);
             if (compaction.mode() == AutoCompaction.Mode.REVISION && time) {
                 warnings.add(
                         "auto-compaction-retention is "

@@ -15,7 +15,6 @@ import org.apache.commons.configuration2.BaseConfiguration;
 import org.apache.commons.configuration2.CompositeConfiguration;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.config.ForeignKeys.Effect;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /**
  * The texts of all rows from flags, environment and file, the first source that has a key winning.

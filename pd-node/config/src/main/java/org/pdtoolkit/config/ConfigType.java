@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.tls.CipherSuites;
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
+import org.pdtoolkit.units.ByteSize;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * How the text of one configuration key becomes a value.
@@ -231,15 +231,20 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     static ConfigType<Long> bytes(long least, long most) {
         return new ConfigType<>(
                 "BYTES",
-                Quantity.formatBytes(least) + " to " + Quantity.formatBytes(most),
+                ByteSize.formatExact(least) + " to " + ByteSize.formatExact(most),
                 text -> {
-                    long value = Quantity.parseBytes(text);
+                    long value;
+                    try {
+                        value = ByteSize.parse(text);
+                    } catch (NumberFormatException e) {
+                        throw new ConfigValueException(e.getMessage());
+                    }
                     if (value < least || value > most) {
                         throw new ConfigValueException(
                                 "expected "
-                                        + Quantity.formatBytes(least)
+                                        + ByteSize.formatExact(least)
                                         + " to "
-                                        + Quantity.formatBytes(most)
+                                        + ByteSize.formatExact(most)
                                         + ", got \""
                                         + text
                                         + "\"");
@@ -280,8 +285,8 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 text -> {
                     long millis =
                             duration.parser()
-                                    .parse(Quantity.isWholeNumber(text) ? text + "ns" : text);
-                    return millis == 0 ? Quantity.parseMillis(standard) : millis;
+                                    .parse(ConfigDuration.isWholeNumber(text) ? text + "ns" : text);
+                    return millis == 0 ? ConfigDuration.parseMillis(standard) : millis;
                 });
     }
 
@@ -289,18 +294,20 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     static ConfigType<Long> durationWithin(long leastMillis, long mostMillis) {
         return new ConfigType<>(
                 "DURATION",
-                Quantity.formatMillis(leastMillis) + " to " + Quantity.formatMillis(mostMillis),
-                Quantity::parseWholeMillis);
+                GoDuration.formatCompact(leastMillis)
+                        + " to "
+                        + GoDuration.formatCompact(mostMillis),
+                ConfigDuration::parseWholeMillis);
     }
 
     private static ConfigType<Long> duration(long least, long most, boolean bareMillis) {
-        String range = Quantity.formatMillis(least) + " to " + Quantity.formatMillis(most);
+        String range = GoDuration.formatCompact(least) + " to " + GoDuration.formatCompact(most);
         return new ConfigType<>(
                 "DURATION",
                 range,
                 text -> {
-                    boolean bare = bareMillis && Quantity.isWholeNumber(text);
-                    long value = Quantity.parseMillis(bare ? text + "ms" : text);
+                    boolean bare = bareMillis && ConfigDuration.isWholeNumber(text);
+                    long value = ConfigDuration.parseMillis(bare ? text + "ms" : text);
                     if (value < least || value > most) {
                         throw new ConfigValueException(
                                 "expected " + range + ", got \"" + text + "\"");

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /** {@code name=url[,name=url...]}; a name may occur several times, a URL only once. */
 public final class InitialClusterText {

@@ -15,7 +15,6 @@ import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /** Rules about certificates, keys and tokens: files are read as the start would read them. */
 final class SecurityRules {

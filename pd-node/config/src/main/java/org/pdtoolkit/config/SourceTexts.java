@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /**
  * What one source (command line, environment, file) says of each row. A row has several spellings;

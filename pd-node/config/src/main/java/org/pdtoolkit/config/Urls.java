@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberUrl;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /** The URL rules shared by every key that takes URLs. Texts follow etcd where etcd has one. */
 final class Urls {

@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.pdtoolkit.wire.ConfigValueException;
 
 class ConfigSchemaTest {
     private static final String ROWS = "/org/pdtoolkit/config/rows.csv";

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.config.ConfigKey.Group;
-import org.pdtoolkit.wire.Quantity;
 
 /**
  * Writes {@code pd-node(8)}, {@code pd-node.conf(5)} and the example file from the {@link
@@ -264,7 +263,7 @@ final class ManPages {
                     tables.computeIfAbsent(
                             key.substring(0, Math.max(0, dot)), table -> new ArrayList<>());
             boolean number =
-                    Quantity.isWholeNumber(row.defaultText())
+                    ConfigDuration.isWholeNumber(row.defaultText())
                             && !row.placeholder().equals("DURATION");
             // A default in words is no value that could be uncommented.
             boolean isValue = row.defaultText().isEmpty() && row.shownDefault().contains("<");

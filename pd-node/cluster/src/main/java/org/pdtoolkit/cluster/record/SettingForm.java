@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -22,7 +22,7 @@ public final class SettingForm {
         return switch (setting.kind()) {
             case COUNT, RATIO, TEXT -> value;
             case SWITCH -> value.toString();
-            case DURATION -> GoTime.duration((Long) value);
+            case DURATION -> GoDuration.formatMillis((Long) value);
             case WORDS -> labels(setting) ? objects((List<?>) value) : joined((List<?>) value);
         };
     }
@@ -64,7 +64,7 @@ public final class SettingForm {
      * @throws IllegalArgumentException it is none
      */
     public static long millis(String text) {
-        long nanos = GoTime.durationNanos(text);
+        long nanos = GoDuration.parseNanos(text);
         return nanos > 0 ? Math.max(1, nanos / NANOS_PER_MILLI) : 0;
     }
 

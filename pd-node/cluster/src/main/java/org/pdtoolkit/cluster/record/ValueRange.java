@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
@@ -177,20 +177,20 @@ public record ValueRange(
     }
 
     private static ValueRange duration(String from, String to) {
-        long min = GoTime.durationNanos(from);
-        long max = GoTime.durationNanos(to);
-        Predicate<Object> readable = string("", parses(GoTime::durationNanos)).test;
+        long min = GoDuration.parseNanos(from);
+        long max = GoDuration.parseNanos(to);
+        Predicate<Object> readable = string("", parses(GoDuration::parseNanos)).test;
         return new ValueRange(
                 "a duration from " + from + " to " + to,
                 value -> readable.test(value) && nanos(value) >= min && nanos(value) <= max,
                 value ->
                         readable.test(value)
-                                ? GoTime.ofNanos(Math.max(min, Math.min(max, nanos(value))))
+                                ? GoDuration.formatNanos(Math.max(min, Math.min(max, nanos(value))))
                                 : null);
     }
 
     private static long nanos(Object duration) {
-        return GoTime.durationNanos((String) duration);
+        return GoDuration.parseNanos((String) duration);
     }
 
     /** An unknown word counts as the first one. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.SchedulerList;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -140,7 +140,7 @@ public enum ValueForm {
         String text = text(json);
         long nanos;
         try {
-            nanos = GoTime.durationNanos(text);
+            nanos = GoDuration.parseNanos(text);
         } catch (IllegalArgumentException e) {
             throw new BadValue(e.getMessage(), false);
         }
@@ -148,7 +148,7 @@ public enum ValueForm {
             // PD accepts it, and exits when a timer gets it.
             throw new BadValue("time: invalid duration \"" + text + "\"", false);
         }
-        return GoTime.ofNanos(nanos);
+        return GoDuration.formatNanos(nanos);
     }
 
     private Object list(Object json) {

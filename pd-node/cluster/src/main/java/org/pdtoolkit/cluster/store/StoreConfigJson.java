@@ -6,8 +6,7 @@ import java.util.Objects;
 import org.pdtoolkit.schedule.cluster.StoreConfig;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.region.RegionFlow;
-import org.pdtoolkit.wire.ConfigValueException;
-import org.pdtoolkit.wire.Quantity;
+import org.pdtoolkit.units.ByteSize;
 
 /**
  * TiKV's configuration in JSON, reduced to the fields that PD keeps in the {@code store} section of
@@ -85,12 +84,12 @@ public final class StoreConfigJson {
             return byDefault;
         }
         try {
-            long bytes = Quantity.parseBytes(size);
+            long bytes = ByteSize.parse(size);
             if (bytes < 1 || bytes > AMOUNT_MAX) {
                 throw invalid(name, "expected a size from 1B to 1PiB, got " + size);
             }
             return RegionFlow.mib(bytes);
-        } catch (ConfigValueException e) {
+        } catch (NumberFormatException e) {
             throw invalid(name, e.getMessage());
         }
     }

@@ -12,7 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 
 class ConfigDocumentTest {
     private static ConfigDocument document(String json) {
@@ -53,6 +53,6 @@ class ConfigDocumentTest {
         "90061001,25h1m1.001s"
     })
     void durationsReadAsInGo(long millis, String text) {
-        assertEquals(text, GoTime.duration(millis));
+        assertEquals(text, GoDuration.formatMillis(millis));
     }
 }

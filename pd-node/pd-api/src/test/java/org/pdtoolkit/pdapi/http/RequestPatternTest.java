@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.record.LabelFormat;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.Refusal;
 
 /** The timeout only ends a test that would otherwise run for years. */
@@ -129,6 +129,6 @@ class RequestPatternTest {
         assertThrows(Refusal.class, () -> LabelFormat.checkValue(letters + "!"));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> GoTime.durationNanos("0." + "1".repeat(1_000_000) + "s"));
+                () -> GoDuration.parseNanos("0." + "1".repeat(1_000_000) + "s"));
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.LongFunction;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * A sequence of steps that changes a region. {@link OperatorBuilder} and {@link Orders} create
@@ -403,9 +404,7 @@ public final class Operator {
 
     /** Formats the timeout as a Go duration in whole seconds, for example {@code 1h0m30s}. */
     public String timeoutText() {
-        long seconds = timeoutMillis / 1_000;
-        String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
-        return (seconds < 3_600 ? "" : seconds / 3_600 + "h") + minutes + seconds % 60 + "s";
+        return GoDuration.formatWholeSeconds(timeoutMillis);
     }
 
     @Override

@@ -18,14 +18,6 @@ final class Texts {
         return ids.stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
     }
 
-    /** Formats whole seconds as a Go duration, for example {@code 1m30s}. */
-    static String duration(long millis) {
-        long seconds = millis / 1_000;
-        String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
-        String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
-        return hours + minutes + seconds % 60 + "s";
-    }
-
     static String of(Demotion demotion) {
         return "region "
                 + Long.toUnsignedString(demotion.regionId())

@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.recovery.RecoveryRefused.Problem;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * Recovers regions that have lost a majority of their voters. In each round, every surviving store
@@ -342,7 +343,9 @@ public final class UnsafeRecovery {
                 details.add("paranoid check disabled");
             }
             if (request.planMillis() != PLAN_MILLIS) {
-                details.add("plan execution timeout " + Texts.duration(request.planMillis()));
+                details.add(
+                        "plan execution timeout "
+                                + GoDuration.formatWholeSeconds(request.planMillis()));
             }
         } else if (entered == Stage.RELEASE && error != null) {
             details.add("triggered by error: " + error);

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.rule;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * An unvalidated region label rule from a client. {@link #check} converts it to a {@link
@@ -82,7 +83,7 @@ public record LabelInput(
             return LabelRule.Label.of(label.key(), label.value());
         }
         try {
-            long ttl = GoTime.durationMillis(label.ttl());
+            long ttl = GoDuration.parseMillis(label.ttl());
             String startAt =
                     label.startAt().isEmpty() ? GoTime.unixDate(unixMillis) : label.startAt();
             long start = label.startAt().isEmpty() ? unixMillis : GoTime.parseUnixDate(startAt);

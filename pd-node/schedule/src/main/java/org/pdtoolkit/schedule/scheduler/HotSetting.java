@@ -9,8 +9,8 @@ import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.WORDS;
 
 import java.util.Collection;
 import java.util.List;
-import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.units.GoDuration;
 
 /** The settings of {@link BalanceHotRegion}, with PD's names and defaults, in PD's order. */
 enum HotSetting {
@@ -140,7 +140,7 @@ enum HotSetting {
             throw new SchedulerRefused(Problem.WRONG_TYPE, "invalid syntax");
         }
         try {
-            return GoTime.durationMillis(duration);
+            return GoDuration.parseMillis(duration);
         } catch (IllegalArgumentException e) {
             throw new SchedulerRefused(Problem.WRONG_TYPE, e.getMessage());
         }
@@ -205,7 +205,7 @@ enum HotSetting {
     Object write(Object value) {
         return switch (form) {
             case SWITCH -> String.valueOf(value);
-            case DURATION -> GoTime.duration((Long) value);
+            case DURATION -> GoDuration.formatMillis((Long) value);
             case NUMBER -> {
                 double number = (Double) value;
                 yield number == Math.rint(number) ? (Object) (long) number : value;

@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * A job that balances the peers of some key ranges across stores.
@@ -109,7 +110,7 @@ record RangeJob(
         }
         long millis;
         try {
-            millis = GoTime.durationMillis(text.isEmpty() ? TIMEOUT : text);
+            millis = GoDuration.parseMillis(text.isEmpty() ? TIMEOUT : text);
         } catch (IllegalArgumentException e) {
             throw SchedulerRefused.invalid("timeout:" + text + " is invalid");
         }

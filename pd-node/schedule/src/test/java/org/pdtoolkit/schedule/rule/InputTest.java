@@ -12,6 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.units.GoDuration;
 
 class InputTest {
     private static final String ENCODED = "6100000000000000f8";
@@ -148,7 +149,7 @@ class InputTest {
     })
     void rejectsATtlWithGosMessage(String ttl, String text) {
         IllegalArgumentException refused =
-                assertThrows(IllegalArgumentException.class, () -> GoTime.durationMillis(ttl));
+                assertThrows(IllegalArgumentException.class, () -> GoDuration.parseMillis(ttl));
         assertEquals(text, refused.getMessage());
     }
 

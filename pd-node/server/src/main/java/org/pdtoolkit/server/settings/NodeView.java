@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.SizeText;
 import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.cluster.settings.WholeConfig;
@@ -18,7 +17,8 @@ import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.ByteSize;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * The whole configuration as PD shows it: what one node was started with, and the replicated
@@ -91,8 +91,10 @@ public final class NodeView implements WholeConfig {
         start.put("log", log());
         start.put("max-concurrent-tso-proxy-streamings", 5_000L);
         start.put("tso-proxy-recv-from-client-timeout", "1h0m0s");
-        start.put("tso-save-interval", GoTime.duration(node.tsoSaveIntervalMillis()));
-        start.put("tso-update-physical-interval", GoTime.duration(node.tsoUpdateIntervalMillis()));
+        start.put("tso-save-interval", GoDuration.formatMillis(node.tsoSaveIntervalMillis()));
+        start.put(
+                "tso-update-physical-interval",
+                GoDuration.formatMillis(node.tsoUpdateIntervalMillis()));
         start.put("enable-local-tso", node.localTso());
         Map<String, Object> metric = new LinkedHashMap<>();
         metric.put("job", node.name());
@@ -132,16 +134,16 @@ public final class NodeView implements WholeConfig {
 
     private Map<String, Object> storage() {
         Map<String, Object> storage = new LinkedHashMap<>();
-        storage.put("quota-backend-bytes", SizeText.of(node.quotaBackendBytes()));
+        storage.put("quota-backend-bytes", ByteSize.formatLikePd(node.quotaBackendBytes()));
         storage.put(
                 "auto-compaction-mode", node.find(ConfigSchema.AUTO_COMPACTION_MODE).orElse(""));
         storage.put(
                 "auto-compaction-retention-v2",
                 node.find(ConfigSchema.AUTO_COMPACTION_RETENTION).orElse(""));
-        storage.put("tick-interval", GoTime.duration(node.tickMillis()));
+        storage.put("tick-interval", GoDuration.formatMillis(node.tickMillis()));
         storage.put(
                 "election-interval",
-                GoTime.duration((long) node.tickMillis() * node.electionTicks()));
+                GoDuration.formatMillis((long) node.tickMillis() * node.electionTicks()));
         storage.put("enable-prevote", node.preVote());
         storage.put("max-request-bytes", (long) node.maxRequestBytes());
         return storage;

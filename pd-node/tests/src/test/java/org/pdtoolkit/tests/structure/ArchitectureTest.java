@@ -243,6 +243,7 @@ class ArchitectureTest {
                                 resideInAnyPackage(
                                         SCHEDULE,
                                         "org.pdtoolkit.bytes",
+                                        "org.pdtoolkit.units",
                                         "org.pcollections",
                                         "java..")));
     }

@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.pdtoolkit.tools.storage.DirectoryCommand;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.FormatOption;
-import org.pdtoolkit.tools.storage.Sizes;
+import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.wire.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +48,7 @@ final class SnapshotStatusCommand extends DirectoryCommand {
                 seen.hash(),
                 seen.revision(),
                 seen.keys(),
-                Sizes.text(size));
+                ByteSize.formatRounded(size));
     }
 
     private static String json(SnapshotSummary seen, long size) throws IOException {

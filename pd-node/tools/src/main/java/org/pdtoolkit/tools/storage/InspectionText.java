@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.tools.storage.Inspection.Part;
+import org.pdtoolkit.units.ByteSize;
 
 /** An {@link Inspection} as a table for people and as JSON for scripts. */
 final class InspectionText {
@@ -37,6 +38,43 @@ final class InspectionText {
         } else {
             row(text, "member", "none: the storage is new");
         }
+        logRows(text);
+        row(text, "applied", "index %d, term %d", seen.applied().index(), seen.applied().term());
+        row(
+                text,
+                "snapshot",
+                seen.content()
+                        .snapshot()
+                        .map(
+                                s ->
+                                        String.format(
+                                                Locale.ROOT,
+                                                "index %d, term %d, %s",
+                                                s.index(),
+                                                s.term(),
+                                                ByteSize.formatRounded(s.bytes())))
+                        .orElse("none"));
+        row(
+                text,
+                "size on disk",
+                "%s; state %s, of which live %s",
+                ByteSize.formatRounded(seen.bytes().directory()),
+                ByteSize.formatRounded(seen.bytes().stateTotal()),
+                ByteSize.formatRounded(seen.bytes().stateLive()));
+        Inspection.Regions regions = seen.content().regions();
+        row(
+                text,
+                "regions",
+                "%,d, metadata %s",
+                regions.count(),
+                ByteSize.formatRounded(regions.bytes()));
+        seen.content().notes().forEach(note -> row(text, "not understood", note));
+        spaces(text);
+        members(text);
+        return text.toString();
+    }
+
+    private void logRows(StringBuilder text) {
         Inspection.Log log = seen.log();
         row(
                 text,
@@ -59,34 +97,6 @@ final class InspectionText {
                                 log.firstTerm(),
                                 log.lastTerm()));
         row(text, "log base", "index %d, term %d", log.baseIndex(), log.baseTerm());
-        row(text, "applied", "index %d, term %d", seen.applied().index(), seen.applied().term());
-        row(
-                text,
-                "snapshot",
-                seen.content()
-                        .snapshot()
-                        .map(
-                                s ->
-                                        String.format(
-                                                Locale.ROOT,
-                                                "index %d, term %d, %s",
-                                                s.index(),
-                                                s.term(),
-                                                Sizes.text(s.bytes())))
-                        .orElse("none"));
-        row(
-                text,
-                "size on disk",
-                "%s; state %s, of which live %s",
-                Sizes.text(seen.bytes().directory()),
-                Sizes.text(seen.bytes().stateTotal()),
-                Sizes.text(seen.bytes().stateLive()));
-        Inspection.Regions regions = seen.content().regions();
-        row(text, "regions", "%,d, metadata %s", regions.count(), Sizes.text(regions.bytes()));
-        seen.content().notes().forEach(note -> row(text, "not understood", note));
-        spaces(text);
-        members(text);
-        return text.toString();
     }
 
     private void spaces(StringBuilder text) {

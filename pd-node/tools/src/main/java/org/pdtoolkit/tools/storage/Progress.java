@@ -11,6 +11,7 @@ import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
+import org.pdtoolkit.units.ByteSize;
 
 /** Counts what passes, and says once a second how far it is. Thread: one. */
 public final class Progress implements ContentSink {
@@ -58,7 +59,7 @@ public final class Progress implements ContentSink {
                 pairs == 1 ? "pair" : "pairs",
                 snapshots == 0 ? "no snapshot" : "a snapshot",
                 regions == 0 ? "" : String.format(Locale.ROOT, "%,d regions, ", regions),
-                Sizes.text(bytes));
+                ByteSize.formatRounded(bytes));
     }
 
     private void passed(long size) {

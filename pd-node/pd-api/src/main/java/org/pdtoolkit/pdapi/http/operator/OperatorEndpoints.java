@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -174,7 +174,7 @@ public final class OperatorEndpoints implements HttpEndpoints {
         return " (finishAt:"
                 + times.text(ended.endedAt())
                 + ", duration:"
-                + GoTime.ofNanos(lasted == null ? 0 : lasted * NANOS_PER_MILLI)
+                + GoDuration.formatNanos(lasted == null ? 0 : lasted * NANOS_PER_MILLI)
                 + ")";
     }
 }

@@ -19,8 +19,8 @@ import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.units.GoDuration;
 
 /** Up to which timestamp stores have resolved their transactions. */
 public final class ResolvedEndpoints implements HttpEndpoints {
@@ -90,7 +90,8 @@ public final class ResolvedEndpoints implements HttpEndpoints {
                         json.put("is_real_time", true);
                     }
                     json.put("min_resolved_ts", unsigned(smallest));
-                    json.put("persist_interval", GoTime.ofNanos(interval * NANOS_PER_MILLI));
+                    json.put(
+                            "persist_interval", GoDuration.formatNanos(interval * NANOS_PER_MILLI));
                     json.put("stores_min_resolved_ts", stores == null ? null : byText(stores));
                     return Replies.tree(200, json);
                 });

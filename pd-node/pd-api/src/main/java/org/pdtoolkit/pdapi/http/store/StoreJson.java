@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.cluster.record.SizeText;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -13,7 +12,8 @@ import org.pdtoolkit.schedule.cluster.Scores;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
-import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.units.ByteSize;
+import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
@@ -118,9 +118,9 @@ final class StoreJson {
         org.pdtoolkit.schedule.store.Store store = cluster.stores().get(meta.getId());
         StoreRegions regions = cluster.regions().on(meta.getId());
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("capacity", SizeText.of(stats.getCapacity()));
-        json.put("available", SizeText.of(stats.getAvailable()));
-        json.put("used_size", SizeText.of(stats.getUsedSize()));
+        json.put("capacity", ByteSize.formatLikePd(stats.getCapacity()));
+        json.put("available", ByteSize.formatLikePd(stats.getAvailable()));
+        json.put("used_size", ByteSize.formatLikePd(stats.getUsedSize()));
         json.put("leader_count", (long) regions.count(Part.LEADER));
         json.put("leader_weight", store.leaderWeight());
         json.put("leader_score", Scores.leader(cluster, store, 0));
@@ -169,7 +169,7 @@ final class StoreJson {
                 "last_heartbeat_ts",
                 heard == 0 ? "1970-01-01T00:00:00Z" : ClusterEndpoints.time(heard));
         if (heard > started) {
-            json.put("uptime", GoTime.ofNanos(heard - started));
+            json.put("uptime", GoDuration.formatNanos(heard - started));
         }
     }
 }

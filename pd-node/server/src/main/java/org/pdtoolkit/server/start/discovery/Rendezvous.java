@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.ConfigValueException;
 import org.pdtoolkit.config.InitialClusterText;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.start.discovery.Registry.Entry;
 import org.pdtoolkit.server.start.discovery.Registry.Listing;
-import org.pdtoolkit.wire.ConfigValueException;
 
 /**
  * How the founders of a cluster meet in a registry: each signs in unless all places are taken, and

@@ -1,6 +1,6 @@
-package org.pdtoolkit.wire;
+package org.pdtoolkit.config;
 
-/** One value that its type does not accept; the message says what is wrong and what is expected. */
+/** Thrown for an invalid option value. The message says what was expected. */
 public final class ConfigValueException extends Exception {
     private static final long serialVersionUID = 1L;
 
