@@ -30,11 +30,10 @@ import org.pdtoolkit.tools.storage.StorageCommand;
 /**
  * The pd-node command.
  *
- * <p>With {@code storage} or {@code snapshot} as its first word, an offline tool ({@link
- * StorageCommand}, {@link SnapshotCommand}), which has exit codes of its own. Otherwise it runs a
- * node. Exit codes: 0 stopped by a signal, or help and the like; 1 could not start or had to stop;
- * 2 bad configuration; 10 asks for what does not exist yet; 11 this member was removed from its
- * cluster.
+ * <p>If the first argument is {@code storage}, {@code snapshot} or {@code stores}, runs that tool,
+ * which has its own exit codes. Otherwise runs a node, with these exit codes: 0 after a signal, or
+ * after {@code --help} and similar flags; 1 failed to start, or fatal error; 2 invalid
+ * configuration; 10 unsupported feature; 11 this member was removed from its cluster.
  */
 public final class Main {
     private static final int EXIT_FAILED = 1;
@@ -72,10 +71,11 @@ public final class Main {
     }
 
     /**
-     * Java keeps the address of a name for 30 s and a missing one for 10 s: a member that is back
-     * under a new address would be missed for as long. To be called before the first name.
+     * Shortens the JVM's DNS cache. By default it keeps an address for 30 s and a failed lookup for
+     * 10 s, so a member that restarts with a new IP address would be unreachable for that long.
+     * Must be called before the first lookup.
      */
-    private static void forgetAddressesSoon() {
+    private static void shortenDnsCache() {
         if (Security.getProperty("networkaddress.cache.ttl") == null) {
             Security.setProperty("networkaddress.cache.ttl", "1");
             Security.setProperty("networkaddress.cache.negative.ttl", "1");
@@ -83,7 +83,7 @@ public final class Main {
     }
 
     private static void run(String[] args, LoadResult.Start start) {
-        forgetAddressesSoon();
+        shortenDnsCache();
         try {
             Logging.start(start.config());
         } catch (LogFileException e) {
@@ -98,14 +98,14 @@ public final class Main {
                 .addShutdownHook(
                         new Thread(
                                 () -> stop(log, manager, Optional.ofNullable(node.get())), "stop"));
-        manager.onReload(new Reloading(args, System.getenv(), start.config()));
+        manager.onReload(new ConfigReloader(args, System.getenv(), start.config()));
         try {
             AutoCloseable started = start(start.config(), manager);
             node.set(started);
             if (started instanceof ServiceManager.Service member) {
                 manager.started(member);
             } else {
-                manager.started("passes requests on to the members");
+                manager.started("proxy");
             }
         } catch (NodeStartException | PortException | StorageException | TlsFileException e) {
             log.debug("start failed", e);
@@ -123,18 +123,22 @@ public final class Main {
     }
 
     /**
-     * A node that is still being started, which can take long, is left as a crash would leave it.
+     * Shuts down on a signal. If startup has not finished, the process exits without cleanup, as in
+     * a crash.
      */
     private static void stop(Logger log, ServiceManager manager, Optional<AutoCloseable> node) {
         log.info("stopping");
         manager.stopping();
         node.ifPresent(Main::close);
         log.info("stopped");
-        // A JVM that is told to stop would answer 143 otherwise.
+        // Without this, the JVM exits with 143 after SIGTERM.
         end(0);
     }
 
-    /** A data directory that has been used stays what it is, whatever the configuration says. */
+    /**
+     * Starts a member or a proxy. An existing data directory decides which, regardless of the
+     * configuration.
+     */
     private static AutoCloseable start(NodeConfig config, ServiceManager manager) {
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
@@ -148,15 +152,15 @@ public final class Main {
         if (proxy != wanted) {
             LogManager.getLogger(Main.class)
                     .warn(
-                            "{} has been used by a {}, so --proxy does not count",
+                            "{} is the data directory of a {}; ignoring --proxy",
                             config.dataDir(),
                             proxy ? "proxy" : "member");
         }
         if (usage == ProxyNode.Usage.NONE && needsOthers(config)) {
-            manager.waiting("looks for the other members");
+            manager.waiting("waiting for the other members");
         }
         if (proxy) {
-            return ProxyNodes.start(config);
+            return ProxyLauncher.start(config);
         }
         try {
             return PdNode.start(config, Main::fatal);
@@ -171,14 +175,14 @@ public final class Main {
             }
             LogManager.getLogger(Main.class)
                     .warn(
-                            "going on as a proxy, as --discovery-fallback says: {}",
+                            "starting as a proxy because of --discovery-fallback: {}",
                             full.getMessage());
             List<String> peers = full.founders().values().stream().flatMap(List::stream).toList();
-            return ProxyNodes.start(config, () -> peers);
+            return ProxyLauncher.start(config, () -> peers);
         }
     }
 
-    /** Whether the first start takes as long as others let it wait. */
+    /** Returns whether the first start has to wait for other members. */
     private static boolean needsOthers(NodeConfig config) {
         return config.discovery().isPresent()
                 || config.join().isPresent()
@@ -189,7 +193,7 @@ public final class Main {
         try {
             node.close();
         } catch (Exception e) {
-            LogManager.getLogger(Main.class).error("not stopped cleanly", e);
+            LogManager.getLogger(Main.class).error("shutdown failed", e);
         }
     }
 
@@ -198,7 +202,7 @@ public final class Main {
         end(EXIT_FAILED);
     }
 
-    /** The node cannot go on: say why and end at once; the disk is as a crash would leave it. */
+    /** Logs a fatal error and exits immediately, without cleanup, as in a crash. */
     private static void fatal(Throwable cause) {
         if (!ENDING.compareAndSet(false, true)) {
             return;

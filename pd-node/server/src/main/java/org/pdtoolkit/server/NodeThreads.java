@@ -10,14 +10,13 @@ import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.FailureLog;
 
 /**
- * The threads of the parts. A part whose state grows with the cluster, as that of stores and
- * regions does, owns a thread of its own here: nothing may delay the one that renews the PD
- * leader's lease.
+ * The threads of PD's services. Work that grows with the cluster, such as handling stores and
+ * regions, has its own thread, so that it never delays the renewal of the PD leader's lease.
  *
- * @param cluster runs placement and nothing else
- * @param regions runs the cluster of stores and regions
- * @param timer for everything that waits for clients or members
- * @param repeated tasks of the timer that need the Raft member
+ * @param cluster runs the election, timestamps and ids, and nothing else
+ * @param regions owns stores, regions and scheduling
+ * @param timer runs retries and timeouts for clients and other members
+ * @param repeated the timer's periodic tasks, which must be cancelled before the Raft member stops
  */
 record NodeThreads(
         OwnerThread cluster, OwnerThread regions, AdapterTimer timer, Queue<Future<?>> repeated)
@@ -31,8 +30,8 @@ record NodeThreads(
     }
 
     /**
-     * Stores, regions and scheduling work on input from outside, which the next leader would get
-     * too. Only a failure of the JVM stops the node.
+     * Logs a failure on the regions thread and continues. That thread processes external input,
+     * which would crash the next leader too. Only a JVM error stops the node.
      */
     private static void contain(Throwable failure, Consumer<Throwable> onFatal) {
         if (failure instanceof RuntimeException || failure instanceof StackOverflowError) {
@@ -42,15 +41,15 @@ record NodeThreads(
         }
     }
 
-    /** Repeats a short task on the timer until the node begins to stop. */
+    /** Repeats a short task on the timer until shutdown begins. */
     void every(Duration pause, Runnable task) {
         long millis = pause.toMillis();
         repeated.add(timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS));
     }
 
     /**
-     * Ends the threads that own state and what is repeated; the timer serves the port until that is
-     * closed.
+     * Cancels periodic tasks and stops the owner threads. The timer keeps running until the client
+     * port is closed.
      */
     void stopOwners() {
         repeated.forEach(task -> task.cancel(false));

@@ -11,8 +11,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The one thread that changes the state of a part. The part decides what a failed task means: the
- * node stops, or the failure is contained.
+ * A single thread that owns some state and makes all changes to it. A callback decides whether a
+ * failed task stops the node.
  *
  * <p>Thread: any.
  */
@@ -24,7 +24,7 @@ final class OwnerThread implements Executor, AutoCloseable {
     private final ScheduledExecutorService thread;
 
     /**
-     * @param onFailure called with what a task throws
+     * @param onFailure receives the exception of a failed task
      */
     OwnerThread(String name, Consumer<Throwable> onFailure) {
         this.name = name;
@@ -32,7 +32,7 @@ final class OwnerThread implements Executor, AutoCloseable {
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, name));
     }
 
-    /** What arrives while the node stops has no thread left to do it. */
+    /** Queues a task. Tasks that arrive during shutdown are dropped. */
     @Override
     public void execute(Runnable task) {
         try {
@@ -43,9 +43,9 @@ final class OwnerThread implements Executor, AutoCloseable {
     }
 
     /**
-     * Runs a task again and again; late runs are lost, not made up for in a burst.
+     * Repeats a task with a fixed delay. Missed runs are skipped.
      *
-     * @return ends the repetition
+     * @return cancels the task
      */
     Runnable every(int millis, Runnable task) {
         try {
@@ -69,7 +69,7 @@ final class OwnerThread implements Executor, AutoCloseable {
         };
     }
 
-    /** Ends when the tasks that wait are done. */
+    /** Stops the thread after the queued tasks have run. */
     @Override
     public void close() {
         thread.shutdown();

@@ -16,7 +16,6 @@ import org.pdtoolkit.config.AutoCompaction;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.Consensus;
-import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
@@ -37,40 +36,46 @@ import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.wire.Version;
 
 /**
- * A whole node: the Raft member below, the parts on top of it, the client port in front.
+ * A running node: the Raft member, the services on top of it, and the client port.
  *
- * <p>Thread: {@link #start} and {@link #close} by the owner of the process.
+ * <p>Thread: {@link #start} and {@link #close} are called by the owner of the process.
  */
 final class PdNode implements AutoCloseable, ServiceManager.Service {
     private static final Logger LOG = LogManager.getLogger(PdNode.class);
 
     private final NodeRuntime runtime;
     private final NodeThreads threads;
-    private final Parts parts;
-    private final ClientFront front;
+    private final NodeWiring wiring;
+    private final ClientListeners listeners;
 
-    private PdNode(NodeRuntime runtime, NodeThreads threads, Parts parts, ClientFront front) {
+    private PdNode(
+            NodeRuntime runtime,
+            NodeThreads threads,
+            NodeWiring wiring,
+            ClientListeners listeners) {
         this.runtime = runtime;
         this.threads = threads;
-        this.parts = parts;
-        this.front = front;
+        this.wiring = wiring;
+        this.listeners = listeners;
     }
 
     /**
-     * Opens the data dir and both ports and starts to serve what needs no quorum.
+     * Opens the data directory and both ports, and starts serving the requests that need no quorum.
      *
-     * @param onFatal told once when the node cannot go on
-     * @throws org.pdtoolkit.server.start.discovery.ClusterFullException others are the founders; an
-     *     unused data dir is as it was
-     * @throws NodeStartException saying what else is wrong and what to do
+     * @param onFatal called once on a fatal error
+     * @throws org.pdtoolkit.server.start.discovery.ClusterFullException if discovery already has
+     *     all its initial members; an unused data directory is left unchanged
+     * @throws NodeStartException for any other cause; the message says what to do
      */
     static PdNode start(NodeConfig config, Consumer<Throwable> onFatal) {
-        return start(config, Parts::of, onFatal);
+        return start(config, NodeWiring::of, onFatal);
     }
 
-    /** The same with the parts that {@code build} makes. */
+    /** Starts a node with the wiring that {@code build} returns. */
     static PdNode start(
-            NodeConfig config, Function<NodeSetup, Parts> build, Consumer<Throwable> onFatal) {
+            NodeConfig config,
+            Function<NodeContext, NodeWiring> build,
+            Consumer<Throwable> onFatal) {
         LOG.info(
                 "pd-node {} starts: name={} data-dir={} client-urls={} peer-urls={} storage={}"
                         + " java={}",
@@ -81,7 +86,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 config.peerUrls(),
                 config.storage(),
                 Runtime.version());
-        Optional<TlsFiles> tls = tls(config);
+        Optional<TlsFiles> tls = NodeAddresses.tls(config);
         probe(config);
         NodeOptions options = options(config);
         SSLSocketFactory peerTls = options.peerTls() == null ? null : options.peerTls().sockets();
@@ -96,8 +101,8 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             EtcdLayout.mark(config.dataDir());
             MetricRegistry metrics = new MetricRegistry();
             ProcessMetrics.register(metrics);
-            NodeSetup setup = new NodeSetup(config, runtime, threads, tls, metrics);
-            return start(setup, build.apply(setup));
+            NodeContext context = new NodeContext(config, runtime, threads, tls, metrics);
+            return start(context, build.apply(context));
         } catch (BindException e) {
             throw stopped(runtime, threads, new NodeStartException(e.getMessage(), e));
         } catch (IOException e) {
@@ -108,21 +113,24 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         }
     }
 
-    /** First the client port: it answers what needs no quorum while the member looks for one. */
-    private static PdNode start(NodeSetup setup, Parts parts) throws BindException {
-        ClientFront front = null;
+    /**
+     * Opens the client port first, so that it serves local status while the member waits for a
+     * quorum.
+     */
+    private static PdNode start(NodeContext context, NodeWiring wiring) throws BindException {
+        ClientListeners listeners = null;
         try {
-            front = ClientFront.open(setup, parts);
-            setup.runtime().start();
+            listeners = ClientListeners.open(context, wiring);
+            context.runtime().start();
         } catch (BindException | RuntimeException e) {
-            if (front != null) {
-                front.close();
+            if (listeners != null) {
+                listeners.close();
             }
-            parts.close();
+            wiring.close();
             throw e;
         }
-        parts.start();
-        return new PdNode(setup.runtime(), setup.threads(), parts, front);
+        wiring.start();
+        return new PdNode(context.runtime(), context.threads(), wiring, listeners);
     }
 
     private static RuntimeException stopped(
@@ -132,32 +140,8 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         return reason;
     }
 
-    /** Towards client ports; none if no port needs the files and they are unusable. */
-    static Optional<TlsFiles> tls(NodeConfig config) {
-        boolean needed =
-                secure(config.clientUrls())
-                        || secure(config.clientHttpUrls())
-                        || secure(config.peerUrls());
-        return TlsSettings.toClientPorts(config)
-                .filter(files -> needed || TlsContexts.canUse(files));
-    }
-
-    /** TLS of the client port: none if its URLs say http, whatever files there are. */
-    static Optional<TlsFiles> portTls(NodeConfig config) {
-        return portTls(config, config.clientUrls());
-    }
-
-    /** The same of URLs that some of its traffic has to itself. */
-    static Optional<TlsFiles> portTls(NodeConfig config, List<URI> urls) {
-        return TlsSettings.clientPort(config).filter(files -> secure(urls));
-    }
-
-    private static boolean secure(List<URI> urls) {
-        return urls.stream().anyMatch(url -> url.getScheme().equals("https"));
-    }
-
     private static NodeOptions options(NodeConfig config) {
-        RuntimeOptions numbers =
+        RuntimeOptions tuning =
                 new RuntimeOptions(
                         config.tickMillis(),
                         config.heartbeatTicks(),
@@ -178,14 +162,14 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 Version.etcdJson(),
                 config.dataDir(),
                 new StorageChoice(config.storage(), config.storageOptions()),
-                addresses(config.peerUrls()),
-                texts(config.advertisePeerUrls()),
-                texts(config.advertiseClientUrls()),
+                NodeAddresses.addresses(config.peerUrls()),
+                NodeAddresses.strings(config.advertisePeerUrls()),
+                NodeAddresses.strings(config.advertiseClientUrls()),
                 new ReconfigurationRules(config.strictReconfigCheck(), config.maxLearners()),
                 config.forceNewCluster(),
-                numbers,
+                tuning,
                 TlsSettings.peers(config)
-                        .filter(files -> secure(config.peerUrls()))
+                        .filter(files -> NodeAddresses.secure(config.peerUrls()))
                         .map(PdNode::peerTls)
                         .orElse(null));
     }
@@ -202,11 +186,11 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 wanted.mode() == AutoCompaction.Mode.PERIODIC, wanted.retention());
     }
 
-    /** Finds an address in use before anything is written to the data dir. */
+    /** Fails if an address cannot be bound, before anything is written to the data directory. */
     private static void probe(NodeConfig config) {
         for (List<URI> urls :
                 List.of(config.clientUrls(), config.clientHttpUrls(), config.peerUrls())) {
-            for (InetSocketAddress address : addresses(urls)) {
+            for (InetSocketAddress address : NodeAddresses.addresses(urls)) {
                 try (ServerSocket socket = new ServerSocket()) {
                     socket.setReuseAddress(true);
                     socket.bind(address);
@@ -218,37 +202,26 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                                     + address.getPort()
                                     + ": "
                                     + e.getMessage()
-                                    + ". Another process has it, or it is not an address of this"
-                                    + " machine: stop that process or choose another port with"
-                                    + " --client-urls and --peer-urls",
+                                    + ". The port is in use, or the address is not on this"
+                                    + " machine. Stop the other process or change --client-urls"
+                                    + " and --peer-urls",
                             e);
                 }
             }
         }
     }
 
-    static List<InetSocketAddress> addresses(List<URI> urls) {
-        return urls.stream()
-                .map(url -> MemberUrl.of(url.toString()))
-                .map(url -> new InetSocketAddress(url.host(), url.port()))
-                .toList();
-    }
-
-    static List<String> texts(List<URI> urls) {
-        return urls.stream().map(URI::toString).toList();
-    }
-
     @Override
     public String state() {
         Consensus group = runtime.consensus();
         if (group.leading()) {
-            return "leads the cluster";
+            return "leader";
         }
         long leader = group.leaderId();
         return leader == 0 || leader == group.memberId()
-                ? "waits for a leader: %d of %d members are connected"
+                ? "waiting for a leader: %d of %d members are connected"
                         .formatted(1 + runtime.peersUp(), Math.max(1, group.members().size()))
-                : "follows " + runtime.memberName(leader);
+                : "follower of " + runtime.memberName(leader);
     }
 
     @Override
@@ -256,14 +229,14 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         return runtime.isAlive(withinMillis);
     }
 
-    /** Steps down, hands over the Raft leadership, then closes ports and disk. */
+    /** Steps down, transfers the Raft leadership, and then closes ports and storage. */
     @Override
     public void close() {
-        parts.stop();
+        wiring.stop();
         threads.stopOwners();
         runtime.close();
-        front.close();
-        parts.close();
+        listeners.close();
+        wiring.close();
         threads.close();
     }
 }

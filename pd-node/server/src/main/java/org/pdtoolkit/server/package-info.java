@@ -1,6 +1,6 @@
 /**
- * The process: {@link org.pdtoolkit.server.Main} reads the configuration, {@link
- * org.pdtoolkit.server.PdNode} is the only place that wires the layers together, and {@link
- * org.pdtoolkit.server.Parts} lists what a node consists of.
+ * The pd-node process. {@link org.pdtoolkit.server.Main} reads the configuration, {@link
+ * org.pdtoolkit.server.PdNode} starts and stops the node, and {@link
+ * org.pdtoolkit.server.NodeWiring} lists the wiring class of each subject.
  */
 package org.pdtoolkit.server;

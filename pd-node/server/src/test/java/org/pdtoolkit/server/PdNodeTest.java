@@ -124,7 +124,7 @@ class PdNodeTest {
 
     @Test
     void theLeaseIsRenewedWhileATaskOfTheAdaptersBlocks() throws Exception {
-        CompletableFuture<NodeSetup> setup = new CompletableFuture<>();
+        CompletableFuture<NodeContext> setup = new CompletableFuture<>();
         CompletableFuture<PdLeadership> placement = new CompletableFuture<>();
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
@@ -132,7 +132,7 @@ class PdNodeTest {
                 PdNode.start(
                         config(),
                         given -> {
-                            Parts parts = Parts.of(given);
+                            NodeWiring parts = NodeWiring.of(given);
                             setup.complete(given);
                             placement.complete(parts.placement().orElseThrow().leadership());
                             return parts;
@@ -166,13 +166,13 @@ class PdNodeTest {
     /** Names that etcd's dashboards and alerts read, in a form that promtool accepts. */
     @Test
     void figuresAreNamedAsEtcdsDashboardsAndPrometheusWantThem() {
-        CompletableFuture<NodeSetup> setup = new CompletableFuture<>();
+        CompletableFuture<NodeContext> setup = new CompletableFuture<>();
         PdNode node =
                 PdNode.start(
                         config(),
                         given -> {
                             setup.complete(given);
-                            return Parts.of(given);
+                            return NodeWiring.of(given);
                         },
                         failure -> {});
         String page = setup.join().metrics().scrape();
@@ -204,9 +204,9 @@ class PdNodeTest {
         PdNode.start(
                         config(),
                         given -> {
-                            Parts parts = Parts.of(given);
-                            parts.offers(Part::pages).forEach(pages -> pages.addTo(router));
-                            return new Parts(
+                            NodeWiring parts = NodeWiring.of(given);
+                            parts.collect(Wiring::endpoints).forEach(pages -> pages.addTo(router));
+                            return new NodeWiring(
                                     parts.all().stream().map(PdNodeTest::onlyClosed).toList(),
                                     Optional.empty());
                         },
@@ -227,8 +227,8 @@ class PdNodeTest {
     }
 
     /** A part gives its pages once. */
-    private static Part onlyClosed(Part part) {
-        return new Part() {
+    private static Wiring onlyClosed(Wiring part) {
+        return new Wiring() {
             @Override
             public void close() {
                 part.close();
@@ -251,8 +251,9 @@ class PdNodeTest {
     @Test
     void partsStartInOrderAndEndInReverse() {
         List<String> calls = new ArrayList<>();
-        Parts parts =
-                new Parts(List.of(recording("a", calls), recording("b", calls)), Optional.empty());
+        NodeWiring parts =
+                new NodeWiring(
+                        List.of(recording("a", calls), recording("b", calls)), Optional.empty());
         parts.start();
         parts.stop();
         parts.close();
@@ -260,8 +261,8 @@ class PdNodeTest {
                 List.of("start a", "start b", "stop b", "stop a", "close b", "close a"), calls);
     }
 
-    private static Part recording(String name, List<String> calls) {
-        return new Part() {
+    private static Wiring recording(String name, List<String> calls) {
+        return new Wiring() {
             @Override
             public void start() {
                 calls.add("start " + name);

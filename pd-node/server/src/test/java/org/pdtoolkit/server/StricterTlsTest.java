@@ -154,7 +154,7 @@ class StricterTlsTest {
         revokeBob();
         try (ClientPort port =
                 Ports.open(
-                        PdNode.portTls(config(flag)),
+                        NodeAddresses.portTls(config(flag)),
                         List.of(),
                         call ->
                                 CompletableFuture.completedFuture(

@@ -66,7 +66,7 @@ class SystemdTest {
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
             systemd.await("READY=1", PATIENCE);
-            systemd.await("STATUS=leads the cluster", PATIENCE);
+            systemd.await("STATUS=leader", PATIENCE);
             systemd.await("WATCHDOG=1", PATIENCE);
 
             assertEquals(0, node.stop());
@@ -98,7 +98,7 @@ class SystemdTest {
             node.start();
 
             systemd.await("READY=1", PATIENCE);
-            systemd.await("STATUS=waits for a leader: 1 of 3 members are connected", PATIENCE);
+            systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected", PATIENCE);
             assertEquals(0, node.stop());
         }
     }
@@ -121,7 +121,7 @@ class SystemdTest {
             Files.writeString(config, "lease = \"long\"\n[log]\nlevel = \"error\"\n");
             reload(node);
             assertTrue(
-                    node.output().contains("configuration not reloaded, the old one holds"),
+                    node.output().contains("configuration not reloaded, keeping the old one"),
                     node.output());
             assertTrue(node.isAlive());
             assertEquals(0, node.stop());

@@ -21,6 +21,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.etcd.jetcd.KV;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,59 +59,24 @@ class ArchitectureTest {
     private static final String SCHEDULE = "org.pdtoolkit.schedule..";
     private static final String PLACEMENT = "org.pdtoolkit.placement..";
     private static final String MEMBER = "org.pdtoolkit.member..";
-    private static final String SERVER = "org.pdtoolkit.server..";
 
-    /**
-     * Packages, and those of the same module that each may use: sockets and certificates know
-     * nothing above them, an API's packages know the tools and contracts below them and not one
-     * another. A new package gets a row. The root of a module may use all of it.
-     */
-    private static final String IMPORTS =
+    private static final String CLUSTER = "org.pdtoolkit.cluster..";
+
+    /** Each module of pd-node, by its root package, and the modules that it may use. */
+    private static final String MODULES =
             """
-            member.content         |
-            member.disk            |
-            member.group           |
-            member.peer            | disk
-            member.start           | disk group peer
-            member.loop            | content disk group peer start
-            server.tls             |
-            server.work            |
-            server.errors          |
-            server.systemd         |
-            server.port            | tls work
-            server.rest            | errors port work
-            server.grpc            | port tls work
-            server.config          | etcd.auth tls
-            server.observe         | config errors work
-            server.offline         | config
-            server.start.discovery | config observe port tls
-            server.start           | config grpc start.discovery tls
-            server.proxy           | etcd.gateway observe port tls
-            server.stores          | grpc
-            server.etcd.auth       | tls work
-            server.etcd.gateway    | port work
-            server.etcd.grpc       | errors etcd.auth grpc tls work
-            server.etcd.pages      | observe port rest work
-            server.pd.access       | port rest work
-            server.pd.cluster      | errors rest work
-            server.pd.replication  | pd.cluster rest
-            server.pd.storeconfig  | config pd.cluster pd.http rest work
-            server.pd.metrics      | observe pd.replication
-            server.pd.settings     | config errors pd.cluster rest
-            server.pd.resource     | errors pd.settings rest work
-            server.pd.keyspace     | errors pd.cluster rest work
-            server.pd.gc           | errors pd.keyspace rest work
-            server.pd.grpc         | errors grpc observe port tls work
-            server.pd.grpc         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
-            server.pd.http         | errors observe port rest tls work pd.access pd.settings
-            server.pd.http         | pd.cluster pd.gc pd.keyspace pd.replication pd.resource
-            ctl.client             |
-            ctl.keys               | client
-            ctl.render             | client
-            ctl.cli                | client render
-            ctl.command.*          | cli client keys render
-            ctl.command            | cli client command.* render
-            ctl.shell              | cli client command render
+            raft      |
+            kv        | bytes storage
+            schedule  | bytes
+            wire      | bytes
+            placement | bytes kv schedule
+            member    | bytes storage raft kv
+            net       | bytes kv wire
+            cluster   | bytes storage kv schedule placement wire
+            config    | bytes storage kv member wire net
+            etcdapi   | bytes kv wire net
+            pdapi     | bytes kv schedule placement wire net cluster
+            tools     | bytes storage raft kv member placement wire net config
             """;
 
     /** Futures cross the contract between the layers; nothing else of concurrency does. */
@@ -203,18 +174,6 @@ class ArchitectureTest {
     }
 
     @Test
-    void kvKnowsStorageAndNothingAbove() {
-        holds(
-                noClasses()
-                        .that()
-                        .resideInAPackage(KV)
-                        .should()
-                        .dependOnClassesThat(
-                                resideInAnyPackage(
-                                        RAFT, PLACEMENT, SERVER, "org.pdtoolkit.wire..")));
-    }
-
-    @Test
     void placementKnowsOnlyTheContractsOfKv() {
         holds(
                 classes()
@@ -249,17 +208,6 @@ class ArchitectureTest {
     }
 
     @Test
-    void wireKnowsNoLayer() {
-        holds(
-                noClasses()
-                        .that()
-                        .resideInAPackage("org.pdtoolkit.wire..")
-                        .should()
-                        .dependOnClassesThat(
-                                resideInAnyPackage(RAFT, KV, SCHEDULE, PLACEMENT, SERVER)));
-    }
-
-    @Test
     void backendsKnowOnlyTheSpi() {
         String h2 = "org.pdtoolkit.storage.h2..";
         holds(
@@ -291,11 +239,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void serverKnowsNoBackend() {
+    void onlyTestsKnowABackend() {
         holds(
                 noClasses()
                         .that()
-                        .resideInAnyPackage(SERVER, MEMBER)
+                        .resideOutsideOfPackages(
+                                "org.pdtoolkit.storage..",
+                                "org.pdtoolkit.tests..",
+                                "org.pdtoolkit.sim..")
                         .should()
                         .dependOnClassesThat(
                                 resideInAnyPackage(
@@ -304,12 +255,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesUseWhatTheirRowSays() {
-        Map<String, Set<String>> rows = new HashMap<>();
-        for (String row : IMPORTS.lines().toList()) {
-            String[] cells = row.split("\\|", -1);
-            rows.computeIfAbsent(cells[0].strip(), name -> new TreeSet<>())
-                    .addAll(List.of(cells[1].strip().split(" ")));
+    void packagesUseWhatTheirRowSays() throws IOException {
+        Map<String, Set<String>> rows;
+        try (InputStream table = ArchitectureTest.class.getResourceAsStream("packages.txt")) {
+            rows = parseRows(new String(table.readAllBytes(), StandardCharsets.UTF_8));
         }
         // pdctl is not on the class path: tests run it as a process.
         JavaClasses pdctl = new ClassFileImporter().importPath("../../pdctl/target/classes");
@@ -317,7 +266,7 @@ class ArchitectureTest {
         Set<String> seen = new TreeSet<>();
         for (JavaClass user : Stream.concat(CLASSES.stream(), pdctl.stream()).toList()) {
             String from = rowOf(user);
-            if (!from.matches("(member|server|ctl)\\..*")) {
+            if (!from.matches("(member|net|cluster|etcdapi|pdapi|tools|server|ctl)\\..*")) {
                 continue;
             }
             seen.add(from);
@@ -325,7 +274,7 @@ class ArchitectureTest {
             for (Dependency use : user.getDirectDependenciesFromSelf()) {
                 JavaClass used = use.getTargetClass().getBaseComponentType();
                 String to = rowOf(used);
-                if (to.startsWith(module)
+                if ((to + ".").startsWith(module + ".")
                         && !used.getPackageName().equals(user.getPackageName())
                         && !rows.getOrDefault(from, Set.of())
                                 .contains(to.replace(module + ".", ""))) {
@@ -337,6 +286,97 @@ class ArchitectureTest {
         assertEquals(Set.of(), mistakes);
     }
 
+    private static Map<String, Set<String>> parseRows(String table) {
+        Map<String, Set<String>> rows = new HashMap<>();
+        for (String row : table.lines().filter(line -> line.contains("|")).toList()) {
+            String[] cells = row.split("\\|", -1);
+            rows.put(cells[0].strip(), Set.of(cells[1].strip().split(" ")));
+        }
+        return rows;
+    }
+
+    @Test
+    void modulesUseWhatTheirRowSays() {
+        parseRows(MODULES)
+                .forEach(
+                        (module, used) -> {
+                            String[] allowed =
+                                    Stream.concat(Stream.of(module), used.stream())
+                                            .filter(name -> !name.isEmpty())
+                                            .map(name -> "org.pdtoolkit." + name + "..")
+                                            .toArray(String[]::new);
+                            holds(
+                                    noClasses()
+                                            .that()
+                                            .resideInAPackage("org.pdtoolkit." + module + "..")
+                                            .should()
+                                            .dependOnClassesThat(
+                                                    resideInAPackage("org.pdtoolkit..")
+                                                            .and(
+                                                                    not(
+                                                                            resideInAnyPackage(
+                                                                                    allowed)))));
+                        });
+    }
+
+    @Test
+    void clusterKnowsNoTransport() {
+        holds(
+                noClasses()
+                        .that()
+                        .resideInAPackage(CLUSTER)
+                        .should()
+                        .dependOnClassesThat(
+                                resideInAnyPackage("io.grpc..", "io.netty..", "java.net.http..")));
+    }
+
+    @Test
+    void wiringDoesNotDependOnTheClassesAboveIt() {
+        holds(
+                noClasses()
+                        .that()
+                        .implement("org.pdtoolkit.server.Wiring")
+                        .should()
+                        .dependOnClassesThat()
+                        .haveNameMatching(
+                                "org.pdtoolkit.server.(Main|PdNode|NodeWiring|ClientListeners)"));
+    }
+
+    @Test
+    void noModuleHasMoreThanAFifthOfTheMainCode() throws IOException {
+        Map<String, Long> lines = new HashMap<>();
+        for (Path module : modules(Path.of("../.."))) {
+            try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    lines.merge(
+                            module.toString(), (long) Files.readAllLines(file).size(), Long::sum);
+                }
+            }
+        }
+        long total = lines.values().stream().mapToLong(Long::longValue).sum();
+        lines.forEach(
+                (module, count) ->
+                        assertTrue(5 * count <= total, module + ": " + count + " of " + total));
+        assertTrue(
+                lines.get("../../pd-node/server") < 10_000,
+                "server holds only the wiring and the process");
+    }
+
+    /** Returns the Maven modules below {@code parent} that have main code. */
+    private static List<Path> modules(Path parent) throws IOException {
+        if (Files.isDirectory(parent.resolve("src/main/java"))) {
+            return List.of(parent);
+        }
+        List<Path> modules = new ArrayList<>();
+        try (Stream<Path> children = Files.list(parent)) {
+            for (Path child :
+                    children.filter(path -> Files.exists(path.resolve("pom.xml"))).toList()) {
+                modules.addAll(modules(child));
+            }
+        }
+        return modules;
+    }
+
     private static String rowOf(JavaClass one) {
         return one.getPackageName()
                 .replace("org.pdtoolkit.", "")
@@ -344,26 +384,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void adaptersAndTheMemberDoNotKnowOneAnother() {
-        holds(
-                noClasses()
-                        .that()
-                        .resideInAnyPackage(
-                                "..server.etcd..",
-                                "..server.pd..",
-                                "..server.grpc..",
-                                "..server.rest..",
-                                "..server.port..")
-                        .should()
-                        .dependOnClassesThat(resideInAnyPackage(MEMBER, RAFT)));
+    void theMemberKnowsNoGrpc() {
         holds(
                 noClasses()
                         .that()
                         .resideInAPackage(MEMBER)
                         .should()
-                        .dependOnClassesThat(
-                                resideInAnyPackage(
-                                        SERVER, PLACEMENT, "org.pdtoolkit.wire..", "io.grpc..")));
+                        .dependOnClassesThat(resideInAPackage("io.grpc..")));
     }
 
     /** A page that is given to no server answers 404, and nothing else would tell. */
@@ -399,6 +426,8 @@ class ArchitectureTest {
                 new String[] {"raft", "kv", "schedule", "placement", "member", "storage"}) {
             holds(slices().matching("org.pdtoolkit." + layer + ".(*)..").should().beFreeOfCycles());
         }
-        holds(slices().matching("org.pdtoolkit.server.(**)").should().beFreeOfCycles());
+        for (String module : List.of("net", "cluster", "etcdapi", "pdapi", "tools", "server")) {
+            holds(slices().matching("org.pdtoolkit." + module + ".(**)").should().beFreeOfCycles());
+        }
     }
 }

@@ -14,7 +14,7 @@ import org.pdtoolkit.tests.process.WovenJar;
 /** Makes the members' clock one that {@link WrongClock} sets off. */
 final class ClockWeaver {
     /** What placement reads the time from. */
-    private static final String CLOCK = "org.pdtoolkit.server.PlacementPart$1";
+    private static final String CLOCK = "org.pdtoolkit.server.SystemClock";
 
     private ClockWeaver() {}
 

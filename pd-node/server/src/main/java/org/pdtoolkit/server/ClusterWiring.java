@@ -4,16 +4,18 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
-import org.pdtoolkit.cluster.operator.LongRequests;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.record.KeptRecords;
-import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.region.RegionDisk;
 import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.region.RegionRecords;
@@ -27,38 +29,24 @@ import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreRecords;
-import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.port.NodeInfo;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.net.work.FailureLog;
-import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
-import org.pdtoolkit.pdapi.grpc.operator.OperatorCalls;
-import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
-import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
-import org.pdtoolkit.pdapi.grpc.region.QueryCounters;
-import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
-import org.pdtoolkit.pdapi.grpc.region.RegionFollower;
 import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
-import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
-import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
+import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.FailureEndpoints;
-import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
-import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
 import org.pdtoolkit.pdapi.metrics.ClusterMetrics;
 import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.pdapi.metrics.ReplicationMetrics;
-import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
 import org.pdtoolkit.placement.ClusterListener;
-import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
@@ -67,24 +55,32 @@ import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.operator.Command;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.observe.FailureReporter;
+import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.metapb.Store;
 
-/** Stores and regions, as they run on the PD leader. */
-final class ClusterPart implements Part {
+/**
+ * The running cluster and the state that the other subjects share: stored records, the region
+ * cache, stores and heartbeat streams.
+ */
+final class ClusterWiring implements Wiring {
     private static final int TICK_MILLIS = 10;
     private static final int MODE_TICK_MILLIS = 500;
-    private static final int RESOLVED_MILLIS = 1_000;
-    private static final int UPKEEP_MILLIS = 1_000;
+    private static final int READ_THREADS = 2;
+    private static final int READS_QUEUED_MAX = 256;
+    private static final Duration UNREADABLE_KEYS_INTERVAL = Duration.ofSeconds(2);
     private static final int STOP_MILLIS = 2_000;
     private static final int SURVEYS_WAITING_MAX = 1;
 
-    /** After the start has had the processors for itself. */
+    /** Delays the warm-up so that it does not compete with startup for the CPU. */
     private static final int WARM_UP_MILLIS = 5_000;
 
-    private final NodeSetup node;
+    private final NodeContext node;
     private final PlacementDriver placement;
     private final RegionDisk disk;
     private final RunningCluster cluster;
@@ -92,28 +88,33 @@ final class ClusterPart implements Part {
     private final StoreStreams streams;
     private final ClusterTimestamps timestamps;
     private final ReplicationMode replication;
-    private final StoreConfigSync storeConfig;
+
     private final RegionHistory history = new RegionHistory();
-    private final RegionFollower follower;
+
     private final SyncCalls followers;
     private final ClusterMetrics metrics;
     private final HeartbeatMetrics heartbeats;
     private final FailureReporter failures = new FailureReporter();
-    private final QueryCounters queries = new QueryCounters();
+    private final UnreadableKeys unreadable = new UnreadableKeys();
+    private final BackgroundPool readPool =
+            new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
 
-    /** Looks at all regions for the metrics. */
+    /** Scans all regions for the metrics. */
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
 
     private final TemporarySettings temporary =
-            new TemporarySettings(PlacementPart.CLOCKS::wallMillis);
+            new TemporarySettings(SystemClock.INSTANCE::wallMillis);
 
-    /** Single writer: the timer. */
+    /** Thread: timer. */
     private boolean warm;
+
+    /** The unreadable keys that were last reported. Thread: regions. */
+    private Set<String> reportedKeys = Set.of();
 
     private volatile boolean stopped;
 
-    ClusterPart(NodeSetup node, PlacementDriver placement, ReplicatedKv store) {
+    ClusterWiring(NodeContext node, PlacementDriver placement, ReplicatedKv store) {
         this.node = node;
         this.placement = placement;
         ReplicationRecords modes = new ReplicationRecords();
@@ -122,7 +123,7 @@ final class ClusterPart implements Part {
                 new RunningCluster(
                         node.threads().regions()::execute,
                         store,
-                        PlacementPart.CLOCKS,
+                        SystemClock.INSTANCE,
                         placement,
                         placement,
                         disk.loaded(),
@@ -132,18 +133,10 @@ final class ClusterPart implements Part {
         stores = new StoreDirectory(cluster);
         streams = new StoreStreams(placement, stores);
         timestamps = new ClusterTimestamps(cluster);
-        storeConfig = new StoreConfigSync(cluster, new MemberClient(node.tls()));
+
         replication =
-                new ReplicationMode(cluster, placement, modes, PlacementPart.CLOCKS::wallMillis);
-        follower =
-                new RegionFollower(
-                        placement,
-                        placement,
-                        cluster,
-                        history,
-                        node.config().name(),
-                        PdNode.texts(node.config().advertiseClientUrls()),
-                        new MemberChannels(node.tls()));
+                new ReplicationMode(cluster, placement, modes, SystemClock.INSTANCE::wallMillis);
+
         followers =
                 new SyncCalls(
                         new PdChecks(placement, placement),
@@ -155,16 +148,16 @@ final class ClusterPart implements Part {
                         node.metrics(),
                         cluster,
                         surveys::execute,
-                        PlacementPart.CLOCKS::monotonicNanos);
+                        SystemClock.INSTANCE::monotonicNanos);
         heartbeats = new HeartbeatMetrics(node.metrics(), this::address);
         streams.listener(heartbeats::sent);
-        queries.register(node.metrics());
+
         ReplicationMetrics.register(node.metrics(), replication::progress, replication::ticks);
         for (String type : List.of("sync_index", "last_index")) {
             node.metrics()
                     .gauge(
                             "pd_region_syncer_status",
-                            "Number of the next change of a region for followers.",
+                            "Index of the next region change to sync to followers.",
                             Map.of("type", type),
                             history::next);
         }
@@ -180,15 +173,17 @@ final class ClusterPart implements Part {
                         failures::invalidRecords)
                 .gauge(
                         "pd_region_reports_waiting",
-                        "Region heartbeats that came and were not taken in yet.",
+                        "Region heartbeats waiting in the queue.",
                         cluster::reportsWaiting)
                 .counter(
                         "pd_region_reports_shed_total",
-                        "Region heartbeats with no news but size and load, dropped under overload.",
+                        "Region heartbeats dropped under overload; they changed only"
+                                + " size and load.",
                         cluster::reportsShed)
                 .counter(
                         "pd_store_messages_dropped_total",
-                        "Messages for stores that had no heartbeat stream, or did not read it.",
+                        "Messages dropped because the store had no heartbeat stream or"
+                                + " did not read it.",
                         streams::dropped);
     }
 
@@ -198,8 +193,8 @@ final class ClusterPart implements Part {
     }
 
     /**
-     * Everything stored that scheduling follows. Rules and labels come after the settings, which
-     * they look at.
+     * Returns the readers of all stored records. Rules and labels come after the settings, because
+     * they depend on them.
      */
     private List<RecordReader> readers(ReplicationRecords modes) {
         return List.of(
@@ -210,19 +205,18 @@ final class ClusterPart implements Part {
                 new StoreRecords(),
                 new RegionRecords(),
                 new RuleRecords(),
-                new LabelRecords(PlacementPart.CLOCKS::wallMillis),
+                new LabelRecords(SystemClock.INSTANCE::wallMillis),
                 new AffinityRecords(),
                 new SchedulerRecords(),
-                new KeyspaceRecords(PlacementPart.CLOCKS::wallMillis),
+                new KeyspaceRecords(SystemClock.INSTANCE::wallMillis),
                 modes);
     }
 
-    /** Settings that hold for a time. */
+    /** Returns the settings that have a TTL. */
     TemporarySettings temporarySettings() {
         return temporary;
     }
 
-    /** For the nouns of other parts. */
     PdScheduling scheduling() {
         return cluster;
     }
@@ -231,22 +225,46 @@ final class ClusterPart implements Part {
         return stores;
     }
 
-    /** Whether this member knows all regions, as leader or because it follows the leader. */
-    boolean knowsRegions() {
-        return placement.bootstrapped() || follower.inStep();
-    }
-
-    PdRegionCache regionCache() {
+    RunningCluster running() {
         return cluster;
     }
 
-    /** Forgets all regions and asks the leader for them. */
-    CompletionStage<Void> followAnew() {
-        return cluster.forgetRegions().thenRun(follower::restart);
+    StoreStreams streams() {
+        return streams;
     }
 
-    /** Whether this member could lead: what it knows of the cluster. */
-    CompletionStage<ReadyEndpoints.Knowledge> knowledge() {
+    RegionHistory history() {
+        return history;
+    }
+
+    SyncCalls syncCalls() {
+        return followers;
+    }
+
+    ReplicationMode replication() {
+        return replication;
+    }
+
+    HeartbeatMetrics heartbeatMetrics() {
+        return heartbeats;
+    }
+
+    KeyspaceDirectory keyspaces() {
+        return new KeyspaceDirectory(cluster::records);
+    }
+
+    /** Returns the collector for invalid values that are read outside the record store. */
+    UnreadableKeys unreadableKeys() {
+        return unreadable;
+    }
+
+    /** Returns the pool for requests that read all regions or rules. */
+    BackgroundPool readPool() {
+        return readPool;
+    }
+
+    /** Reports whether the cluster is bootstrapped and the stored regions are loaded. */
+    CompletionStage<ReadyEndpoints.Knowledge> readiness() {
         return placement
                 .read(Op.Range.of(placement.key(Records.CLUSTER)).asSerializable())
                 .handle(
@@ -261,54 +279,37 @@ final class ClusterPart implements Part {
     }
 
     @Override
-    public List<PdCalls> calls() {
-        PdChecks checks = new PdChecks(placement, placement);
-        StoreHeartbeats fromStores =
-                new StoreHeartbeats(
-                        cluster, stores, () -> PlacementPart.CLOCKS.wallMillis() * 1_000_000);
-        fromStores.listener(heartbeats::answered);
+    public List<HttpEndpoints> endpoints() {
+        NodeInfo info =
+                new NodeInfo(
+                        node.config().name(),
+                        Version.SERVER,
+                        PlacementWiring.NO_BUILD,
+                        PlacementWiring.NO_BUILD,
+                        SystemClock.INSTANCE.wallMillis() / 1_000);
         return List.of(
-                new StoreCalls(placement, cluster, stores, fromStores, replication),
-                new HeartbeatCalls(
-                        checks,
-                        cluster,
-                        stores,
-                        streams,
-                        new BucketReports(cluster, heartbeats::bucketsReported),
-                        replication),
-                new RegionCalls(checks, cluster, follower::inStep, queries),
-                followers,
-                new SplitCalls(cluster, placement, replication::splitsPaused),
-                new OperatorCalls(cluster, new LongRequests(cluster, node.threads().timer())),
-                new ClusterTimestampCalls(placement, placement, timestamps, stores));
+                new ClusterEndpoints(placement, info, this::maxReplicas),
+                new FailureEndpoints(placement, cluster));
     }
 
-    @Override
-    public List<HttpEndpoints> pages() {
-        return List.of(
-                new ReplicationEndpoints(placement, replication),
-                new FailureEndpoints(placement, cluster));
+    private int maxReplicas() {
+        Settings settings = ConfigDocument.of(cluster.records()).settings();
+        return (int) settings.count(Setting.MAX_REPLICAS);
     }
 
     @Override
     public void start() {
         disk.start(cluster::restore);
-        every(StoreStreams.KEEP_ALIVE_MILLIS, streams::keepAlive);
-        every(SyncCalls.KEEP_ALIVE_MILLIS, followers::keepAlive);
-        every(RegionFollower.TICK_MILLIS, follower::tick);
-        whileRunning(RESOLVED_MILLIS, timestamps::save);
-        Upkeep upkeep = new Upkeep(cluster, stores);
-        whileRunning(UPKEEP_MILLIS, upkeep::stores);
-        whileRunning(UPKEEP_MILLIS, upkeep::findings);
+
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
-        if (node.config().syncStoreConfig()) {
-            // An unreachable store is no internal error, and the sync logs its own failures.
-            whileRunning(UPKEEP_MILLIS, () -> storeConfig.tick().exceptionally(logged -> null));
-        }
+        node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.ask(this::reportUnreadable));
         every(WARM_UP_MILLIS, this::warmUp);
     }
 
-    /** Once there is a cluster whose stores may all report at the same time, here or later here. */
+    /**
+     * Starts the warm-up once the cluster has stores, whose heartbeats this member may have to
+     * handle.
+     */
     private void warmUp() {
         if (!warm
                 && disk.loaded().isDone()
@@ -318,11 +319,21 @@ final class ClusterPart implements Part {
         }
     }
 
+    private Void reportUnreadable(Scheduling state) {
+        Failures known = state.cluster().failures();
+        Map<String, String> reasons = unreadable.reasons();
+        reportedKeys.stream().filter(key -> !reasons.containsKey(key)).forEach(known::corrected);
+        reasons.forEach(known::invalidRecord);
+        reportedKeys = reasons.keySet();
+        return null;
+    }
+
     private void every(long millis, Runnable task) {
         node.threads().every(Duration.ofMillis(millis), task);
     }
 
-    private void whileRunning(long millis, Supplier<? extends CompletionStage<?>> task) {
+    /** Repeats a task while this member leads a bootstrapped cluster. */
+    void whileRunning(long millis, Supplier<? extends CompletionStage<?>> task) {
         every(
                 millis,
                 () -> {
@@ -332,7 +343,7 @@ final class ClusterPart implements Part {
                 });
     }
 
-    /** A run that lost the leadership or a write is made up for by the next one. */
+    /** Ignores a lost leadership or a failed write, because the next run repeats the work. */
     private static void recordIfUnexpected(Throwable failure) {
         Throwable cause = failure == null ? null : KvException.unwrapped(failure);
         if (cause != null
@@ -350,13 +361,12 @@ final class ClusterPart implements Part {
 
     @Override
     public void close() {
-        follower.close();
+        readPool.close();
         surveys.close();
-        storeConfig.close();
     }
 
     private final class Listener implements ClusterListener {
-        /** Only the PD leader of a cluster with stores has anything to wake up for. */
+        /** Ticks run only on the leader of a bootstrapped cluster. */
         private List<Runnable> stopTicks = List.of();
 
         @Override

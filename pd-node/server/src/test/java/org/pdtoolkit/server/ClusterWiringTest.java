@@ -43,7 +43,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** What whole nodes know of regions after a restart and after a change of the leader. */
 @Timeout(120)
-class ClusterPartTest {
+class ClusterWiringTest {
     private static final long PAUSE_NANOS = 5_000_000;
     private static final Region FIRST = region(2, "", "m", 3);
     private static final Region SECOND = region(4, "m", "", 3);

@@ -30,19 +30,23 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.pdapi.http.PdApi;
 
-/** The client port with everything that the parts offer behind it, and one for HTTP if wanted. */
-record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServices> pd)
+/**
+ * The client port with all gRPC services and HTTP endpoints, and the optional port that serves only
+ * HTTP.
+ */
+record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdServices> pd)
         implements AutoCloseable {
-    private static final Logger LOG = LogManager.getLogger(ClientFront.class);
+    private static final Logger LOG = LogManager.getLogger(ClientListeners.class);
     private static final int STREAMS_MAX = 100_000;
 
-    /** Opens the port. */
-    static ClientFront open(NodeSetup node, Parts parts) {
+    /** Binds the ports and starts serving. */
+    static ClientListeners open(NodeContext node, NodeWiring wiring) {
         NodeConfig config = node.config();
-        Optional<TlsFiles> tls = PdNode.portTls(config);
-        Optional<PdServices> pd = parts.placement().map(leader -> pdServices(node, parts, leader));
-        List<BindableService> services = new ArrayList<>(parts.offers(Part::services));
-        List<ServerInterceptor> before = parts.offers(Part::interceptors);
+        Optional<TlsFiles> tls = NodeAddresses.portTls(config);
+        Optional<PdServices> pd =
+                wiring.placement().map(leader -> pdServices(node, wiring, leader));
+        List<BindableService> services = new ArrayList<>(wiring.collect(Wiring::services));
+        List<ServerInterceptor> before = wiring.collect(Wiring::interceptors);
         pd.ifPresent(
                 joined ->
                         joined.services()
@@ -54,7 +58,7 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                                                                         service, before))));
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
-        Optional<TlsFiles> httpTls = PdNode.portTls(config, config.clientHttpUrls());
+        Optional<TlsFiles> httpTls = NodeAddresses.portTls(config, config.clientHttpUrls());
         boolean split = !config.clientHttpUrls().isEmpty();
         HttpApi http =
                 new HttpApi(
@@ -62,9 +66,9 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                                 config.cors(),
                                 config.hostWhitelist(),
                                 tls.isPresent() && (!split || httpTls.isPresent())),
-                        parts.offers(Part::pages),
+                        wiring.collect(Wiring::endpoints),
                         gateway(config, local),
-                        parts.placement().map(leader -> pdApi(node, leader)));
+                        wiring.placement().map(leader -> pdApi(node, leader)));
         PortContent content =
                 PortContent.of(services, http)
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
@@ -81,7 +85,7 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                 throw e;
             }
         }
-        return new ClientFront(ports, local, pd);
+        return new ClientListeners(ports, local, pd);
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {
@@ -100,7 +104,8 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
     }
 
     private static PortLimits limits(NodeConfig config) {
-        PortLimits limits = config.etcdOnly() ? EtcdPart.portLimits(config) : PortLimits.defaults();
+        PortLimits limits =
+                config.etcdOnly() ? EtcdWiring.portLimits(config) : PortLimits.defaults();
         long streams = config.find(EtcdKeys.MAX_CONCURRENT_STREAMS).orElseThrow();
         return streams == 0
                 ? limits
@@ -108,33 +113,37 @@ record ClientFront(List<ClientPort> ports, LocalServices local, Optional<PdServi
                         limits.messageBytesMax(), (int) Math.min(streams, STREAMS_MAX));
     }
 
-    /** PD's clients want an answer from the first moment on; etcd's wait for the member. */
+    /**
+     * Starts a port. A PD node responds immediately; with {@code --etcd-only}, requests wait until
+     * the member is ready, as in etcd.
+     */
     private static ClientPort port(
-            NodeSetup node, List<URI> urls, Optional<TlsFiles> tls, PortContent content) {
+            NodeContext node, List<URI> urls, Optional<TlsFiles> tls, PortContent content) {
         boolean waits = node.config().etcdOnly();
         ClientPort port =
                 ClientPort.start(
-                        PdNode.addresses(urls),
+                        NodeAddresses.addresses(urls),
                         tls,
                         content,
                         limits(node.config()),
                         waits ? node.runtime().ready() : CompletableFuture.completedFuture(null));
         if (urls.stream().anyMatch(url -> url.getPort() == 0)) {
-            LOG.info("the system has chosen the port for clients: {}", port.addresses());
+            LOG.info("listening for clients on an ephemeral port: {}", port.addresses());
         }
         return port;
     }
 
-    private static PdServices pdServices(NodeSetup node, Parts parts, PlacementPart leader) {
+    private static PdServices pdServices(
+            NodeContext node, NodeWiring wiring, PlacementWiring leader) {
         return new PdServices(
                 leader.leadership(),
                 leader.cluster(),
                 node.runtime().consensus().memberId(),
-                parts.offers(Part::calls),
+                wiring.collect(Wiring::calls),
                 node.tls());
     }
 
-    private static PdApi pdApi(NodeSetup node, PlacementPart leader) {
+    private static PdApi pdApi(NodeContext node, PlacementWiring leader) {
         return new PdApi(
                 leader.leadership(),
                 leader.memberClient(),

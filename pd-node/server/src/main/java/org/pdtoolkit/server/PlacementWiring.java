@@ -34,7 +34,6 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
-import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
@@ -45,30 +44,22 @@ import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /**
- * What makes a node more than an etcd: who leads PD, its timestamps and ids, and the bootstrap of
- * the cluster. A node with {@code --etcd-only} has none of it.
+ * The PD leader election, timestamps, ids and cluster bootstrap. Absent with {@code --etcd-only}.
  */
-final class PlacementPart implements Part {
-    private static final Logger LOG = LogManager.getLogger(PlacementPart.class);
+final class PlacementWiring implements Wiring {
+    private static final Logger LOG = LogManager.getLogger(PlacementWiring.class);
 
     private static final int TICK_MILLIS = 50;
     private static final int LOCAL_TSO_TICK_MILLIS = 25;
     private static final int STEP_DOWN_SECONDS = 2;
 
-    static final TimeSource CLOCKS =
-            new TimeSource() {
-                @Override
-                public long monotonicNanos() {
-                    return System.nanoTime();
-                }
+    /**
+     * PD's value for an unknown commit and build time. Our builds are reproducible and record
+     * neither.
+     */
+    static final String NO_BUILD = "None";
 
-                @Override
-                public long wallMillis() {
-                    return System.currentTimeMillis();
-                }
-            };
-
-    private final NodeSetup node;
+    private final NodeContext node;
     private final AllocatorClient allocators;
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
@@ -76,12 +67,12 @@ final class PlacementPart implements Part {
     private final SettingsSeed seed;
     private final LeaderChange change;
     private final TsoCounters counters = new TsoCounters();
-    private final PlacementMetrics figures;
+    private final PlacementMetrics metrics;
     private final MemberClient memberClient;
 
     private boolean rehearses;
 
-    PlacementPart(NodeSetup node) {
+    PlacementWiring(NodeContext node) {
         this.node = node;
 
         allocators =
@@ -97,7 +88,7 @@ final class PlacementPart implements Part {
         node.runtime().incarnation(driver::clusterId);
         counters.register(node.metrics());
         NodeMetrics.registerPd(node.metrics(), driver, Version.SERVER);
-        figures = new PlacementMetrics(node.metrics(), driver, driver);
+        metrics = new PlacementMetrics(node.metrics(), driver, driver);
     }
 
     private PlacementConfig settings(NodeConfig config, NodeRuntime runtime) {
@@ -105,8 +96,8 @@ final class PlacementPart implements Part {
                 Member.newBuilder()
                         .setName(config.name())
                         .setMemberId(runtime.consensus().memberId())
-                        .addAllPeerUrls(PdNode.texts(config.advertisePeerUrls()))
-                        .addAllClientUrls(PdNode.texts(config.advertiseClientUrls()))
+                        .addAllPeerUrls(NodeAddresses.strings(config.advertisePeerUrls()))
+                        .addAllClientUrls(NodeAddresses.strings(config.advertiseClientUrls()))
                         .build();
         return new PlacementConfig(
                 config.leaseSeconds(),
@@ -114,10 +105,10 @@ final class PlacementPart implements Part {
                 config.tsoUpdateIntervalMillis(),
                 config.leaderPriorityCheckMillis(),
                 Bytes.wrap(self.toByteArray()),
-                PlacementPart::memberIdOf,
+                PlacementWiring::memberIdOf,
                 deployPath(),
                 Version.SERVER,
-                AdminPart.NO_BUILD,
+                NO_BUILD,
                 config.localTso(),
                 config.zone(),
                 new SecureRandom()::nextLong);
@@ -128,18 +119,18 @@ final class PlacementPart implements Part {
                 settings,
                 kv,
                 runtime.consensus(),
-                CLOCKS,
+                SystemClock.INSTANCE,
                 node.threads().cluster()::execute,
                 this::onEvent,
                 allocators);
     }
 
-    /** The store for what PD keeps in it and does not need in memory. */
+    /** Returns the store for PD's own keys that are not cached in memory. */
     PdKv kv() {
         return driver;
     }
 
-    /** What PD itself writes goes through it. */
+    /** Returns the replicated store, with metrics for PD's own operations. */
     ReplicatedKv store() {
         return kv;
     }
@@ -156,7 +147,7 @@ final class PlacementPart implements Part {
         return driver;
     }
 
-    /** Asks other members over HTTP. */
+    /** Returns the HTTP client for requests to other members. */
     MemberClient memberClient() {
         return memberClient;
     }
@@ -172,14 +163,14 @@ final class PlacementPart implements Part {
     }
 
     @Override
-    public List<HttpEndpoints> pages() {
+    public List<HttpEndpoints> endpoints() {
         return List.of(
                 new MemberEndpoints(driver, driver, driver, node.runtime().members(), memberClient),
                 new ElectionEndpoints(driver),
                 new AllocatorEndpoints(driver));
     }
 
-    /** Takes part in elections from now on. */
+    /** Starts campaigning for the PD leadership. */
     @Override
     public void start() {
         if (node.config().forceNewCluster()) {
@@ -194,7 +185,7 @@ final class PlacementPart implements Part {
     private void tick() {
         driver.tick();
         change.poll();
-        // A member on its own takes over from nobody.
+        // A single member never has to take over from another.
         if (!rehearses && driver.members().size() > 1) {
             rehearses = true;
             Understudy.start(settings);
@@ -207,13 +198,13 @@ final class PlacementPart implements Part {
         return (int) Math.min(longest, settings.tsoUpdateIntervalMillis());
     }
 
-    /** Gives up the PD leadership. */
+    /** Resigns the PD leadership. */
     @Override
     public void stop() {
         try {
             driver.stop().get(STEP_DOWN_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the PD leadership was not given up cleanly: {}", e.toString());
+            LOG.warn("failed to resign the PD leadership: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -235,7 +226,7 @@ final class PlacementPart implements Part {
 
     private void onEvent(PlacementEvent event) {
         change.poll();
-        figures.count(event);
+        metrics.count(event);
         String text = event.text();
         if (event.memberId() != 0) {
             text += " name=" + node.runtime().memberName(event.memberId());

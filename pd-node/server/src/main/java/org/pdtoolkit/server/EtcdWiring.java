@@ -33,24 +33,24 @@ import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.wire.Version;
 
-/** What every node is: an etcd, with its services, pages and figures. */
-final class EtcdPart implements Part {
+/** etcd's services, endpoints and metrics, which every node has. */
+final class EtcdWiring implements Wiring {
     /**
-     * Messages up to this many times the bound are read, so that the refusal can say how large they
-     * are; above it the connection's own bound refuses them.
+     * Messages up to this multiple of the size limit are read, so that the error can state their
+     * size. The transport rejects larger ones.
      */
     private static final int MESSAGE_MARGIN = 4;
 
-    /** Calls on one connection of an etcd client: watches, most of all. */
+    /** Concurrent streams on one etcd client connection. Most of them are watches. */
     private static final int STREAMS_MAX = 100_000;
 
     private final EtcdServices etcd;
     private final HealthChecks checks;
-    private final EtcdEndpoints pages;
+    private final EtcdEndpoints endpoints;
 
-    EtcdPart(NodeSetup node) {
+    EtcdWiring(NodeContext node) {
         NodeRuntime runtime = node.runtime();
-        registerFigures(node.metrics(), node.config(), runtime);
+        registerMetrics(node.metrics(), node.config(), runtime);
         etcd =
                 new EtcdServices(
                         backend(node.config(), runtime), node.threads().timer(), node.tls());
@@ -59,10 +59,9 @@ final class EtcdPart implements Part {
                         runtime.consensus(),
                         runtime.kv(),
                         () -> alarmNames(runtime.alarms().local()));
-        pages = new EtcdEndpoints(checks, node.metrics());
+        endpoints = new EtcdEndpoints(checks, node.metrics());
     }
 
-    /** Whether this member does its work. */
     HealthChecks checks() {
         return checks;
     }
@@ -72,7 +71,7 @@ final class EtcdPart implements Part {
         return new GuardedKv(etcd.clientKv(), etcd.authenticator());
     }
 
-    private static void registerFigures(
+    private static void registerMetrics(
             MetricRegistry metrics, NodeConfig config, NodeRuntime runtime) {
         NodeMetrics.register(metrics, runtime.consensus(), Version.ETCD_SERVER);
         NodeMetrics.registerStore(metrics, runtime.maintenance(), runtime.quotaBytes());
@@ -95,7 +94,7 @@ final class EtcdPart implements Part {
         return times;
     }
 
-    /** Of a port that serves etcd's clients only. */
+    /** Returns the limits of a port that serves only etcd clients. */
     static PortLimits portLimits(NodeConfig config) {
         return PortLimits.defaults()
                 .forMessages(
@@ -111,13 +110,13 @@ final class EtcdPart implements Part {
     }
 
     @Override
-    public List<HttpEndpoints> pages() {
-        return List.of(pages);
+    public List<HttpEndpoints> endpoints() {
+        return List.of(endpoints);
     }
 
     @Override
     public void close() {
-        pages.close();
+        endpoints.close();
         etcd.close();
     }
 
@@ -126,7 +125,7 @@ final class EtcdPart implements Part {
     }
 
     private static EtcdBackend backend(NodeConfig config, NodeRuntime runtime) {
-        RuntimeOptions numbers = runtime.options();
+        RuntimeOptions tuning = runtime.options();
         return new EtcdBackend(
                 runtime.etcd(),
                 runtime.consensus(),
@@ -134,8 +133,8 @@ final class EtcdPart implements Part {
                 runtime.members(),
                 runtime.raftClusterId(),
                 config.maxRequestBytes(),
-                Duration.ofMillis(numbers.electionTimeoutMillis()),
-                Duration.ofMillis(numbers.requestTimeoutMillis()),
+                Duration.ofMillis(tuning.electionTimeoutMillis()),
+                Duration.ofMillis(tuning.requestTimeoutMillis()),
                 config.watchProgressInterval(),
                 runtime.quotaBytes(),
                 access(config, runtime),

@@ -7,13 +7,12 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * What a part may take of its node.
+ * The resources of the node that each {@link Wiring} may use.
  *
- * @param runtime the Raft member with its store: opened, started after the parts are built
- * @param tls files of this node, with which it asks other members
- * @param metrics takes the figures of the part
+ * @param runtime the Raft member and its store; open, but started only after the wiring is built
+ * @param tls the files with which this node connects to other members
  */
-record NodeSetup(
+record NodeContext(
         NodeConfig config,
         NodeRuntime runtime,
         NodeThreads threads,

@@ -9,19 +9,19 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.FileSettings;
 
-/** Reads the configuration again and takes over what can change while the node runs. */
-final class Reloading implements Runnable {
-    private static final Logger LOG = LogManager.getLogger(Reloading.class);
+/** Rereads the configuration and applies the settings that can change at run time. */
+final class ConfigReloader implements Runnable {
+    private static final Logger LOG = LogManager.getLogger(ConfigReloader.class);
 
     private final String[] args;
     private final Map<String, String> environment;
     private final NodeConfig running;
 
     /**
-     * @param args of the running process
-     * @param running what it has started with
+     * @param args the command line of the running process
+     * @param running the configuration that the process started with
      */
-    Reloading(String[] args, Map<String, String> environment, NodeConfig running) {
+    ConfigReloader(String[] args, Map<String, String> environment, NodeConfig running) {
         this.args = args.clone();
         this.environment = environment;
         this.running = running;
@@ -32,7 +32,7 @@ final class Reloading implements Runnable {
         LoadResult result = FileSettings.load(args, environment);
         if (!(result instanceof LoadResult.Start read)) {
             String problems = result instanceof LoadResult.Exit exit ? exit.stderrText() : "";
-            LOG.error("configuration not reloaded, the old one holds: {}", problems.strip());
+            LOG.error("configuration not reloaded, keeping the old one: {}", problems.strip());
             return;
         }
         Logging.setLevel(read.config().logLevel());

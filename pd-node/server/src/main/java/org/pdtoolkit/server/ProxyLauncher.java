@@ -7,29 +7,29 @@ import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.proxy.ProxySettings;
 import org.pdtoolkit.server.start.discovery.Discovery;
 
-/** Starts a node in proxy mode as it is configured. */
-final class ProxyNodes {
-    private ProxyNodes() {}
+/** Starts a node in proxy mode. */
+final class ProxyLauncher {
+    private ProxyLauncher() {}
 
     /**
-     * @throws org.pdtoolkit.member.start.NodeStartException the members cannot be found
-     * @throws org.pdtoolkit.net.port.PortException the port cannot be opened or the data directory
-     *     cannot be used
+     * @throws org.pdtoolkit.member.start.NodeStartException if the members cannot be found
+     * @throws org.pdtoolkit.net.port.PortException if the port cannot be opened or the data
+     *     directory is unusable
      */
     static ProxyNode start(NodeConfig config) {
         return start(config, () -> new Discovery(config).peerUrls());
     }
 
-    /** The same in front of the members with these peer URLs, if it is the first start. */
+    /** Starts a proxy that, on its first start, finds the members at {@code initialPeerUrls}. */
     static ProxyNode start(NodeConfig config, Supplier<List<String>> initialPeerUrls) {
         NodeConfig.Proxy proxy = config.proxy();
         ProxySettings settings =
                 new ProxySettings(
-                        PdNode.addresses(config.clientUrls()),
-                        PdNode.portTls(config),
-                        PdNode.tls(config),
+                        NodeAddresses.addresses(config.clientUrls()),
+                        NodeAddresses.portTls(config),
+                        NodeAddresses.tls(config),
                         config.dataDir(),
-                        PdNode.texts(proxy.endpoints()),
+                        NodeAddresses.strings(proxy.endpoints()),
                         proxy.mode() == NodeConfig.ProxyMode.READONLY,
                         new ProxySettings.Times(
                                 proxy.failureWait(),

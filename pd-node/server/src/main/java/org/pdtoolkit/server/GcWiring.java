@@ -1,0 +1,49 @@
+package org.pdtoolkit.server;
+
+import java.util.List;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
+import org.pdtoolkit.pdapi.grpc.gc.OldGcCalls;
+import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
+
+/** GC safe points and barriers. */
+final class GcWiring implements Wiring {
+    /** Every store polls the GC safe point, so reads come in bursts. */
+    private static final int READS_QUEUED_MAX = 16_384;
+
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+    private final BackgroundPool readPool = new BackgroundPool("gc", 2, READS_QUEUED_MAX);
+    private final SafePoints safePoints;
+
+    GcWiring(PlacementWiring placement, ClusterWiring cluster) {
+        this.placement = placement;
+        this.cluster = cluster;
+        safePoints =
+                new SafePoints(
+                        placement.kv(),
+                        cluster.keyspaces(),
+                        SystemClock.INSTANCE::wallMillis,
+                        readPool.executor(),
+                        cluster.unreadableKeys());
+    }
+
+    @Override
+    public List<PdCalls> calls() {
+        return List.of(new GcCalls(safePoints), new OldGcCalls(safePoints, placement.driver()));
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        return List.of(new GcEndpoints(placement.cluster(), safePoints));
+    }
+
+    @Override
+    public void close() {
+        // An interrupt would close the file channels of the store.
+        readPool.finish();
+    }
+}

@@ -1,0 +1,59 @@
+package org.pdtoolkit.server;
+
+import java.util.List;
+import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
+import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.settings.ConfigView;
+import org.pdtoolkit.net.observe.HealthChecks;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.maintenance.MarkerCalls;
+import org.pdtoolkit.pdapi.http.AbsentEndpoints;
+import org.pdtoolkit.pdapi.http.ServiceEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.MaintenanceEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
+import org.pdtoolkit.pdapi.http.maintenance.RestoreEndpoints;
+import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
+
+/** The APIs of tools that deploy, restart and restore clusters. */
+final class MaintenanceWiring implements Wiring {
+
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+    private final HealthChecks health;
+    private final Markers markers;
+
+    MaintenanceWiring(PlacementWiring placement, ClusterWiring cluster, HealthChecks health) {
+        this.placement = placement;
+        this.cluster = cluster;
+        this.health = health;
+        markers = new Markers(placement.kv());
+    }
+
+    @Override
+    public List<PdCalls> calls() {
+        return List.of(new MarkerCalls(markers));
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        return List.of(
+                new ReadyEndpoints(health, cluster::readiness),
+                new MaintenanceEndpoints(
+                        new MaintenanceTasks(placement.kv(), SystemClock.INSTANCE::wallMillis)),
+                new RestoreEndpoints(
+                        placement.cluster(),
+                        placement.driver(),
+                        markers,
+                        this::maxResetTsGapMillis),
+                new MarkerEndpoints(markers),
+                new ServiceEndpoints(placement.cluster()),
+                new AbsentEndpoints());
+    }
+
+    private long maxResetTsGapMillis() {
+        return ConfigView.millis(
+                ConfigDocument.of(cluster.scheduling().records()), "pd-server", "max-gap-reset-ts");
+    }
+}

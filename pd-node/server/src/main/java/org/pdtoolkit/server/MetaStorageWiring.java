@@ -1,0 +1,33 @@
+package org.pdtoolkit.server;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import java.util.List;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
+import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
+
+/** MetaStorage and global config: PD's APIs that expose the key-value store directly. */
+final class MetaStorageWiring implements Wiring {
+
+    private final PlacementWiring placement;
+    private final GuardedKv clientKv;
+
+    MetaStorageWiring(PlacementWiring placement, GuardedKv clientKv) {
+        this.placement = placement;
+        this.clientKv = clientKv;
+    }
+
+    @Override
+    public List<BindableService> services() {
+        MetaStorageService service =
+                new MetaStorageService(placement.leadership(), placement.cluster(), clientKv.kv());
+        return List.of(() -> ServerInterceptors.intercept(service, clientKv.authenticator()));
+    }
+
+    @Override
+    public List<PdCalls> calls() {
+        return List.of(new GlobalConfigCalls(clientKv, placement.cluster()::clusterId));
+    }
+}

@@ -1,0 +1,57 @@
+package org.pdtoolkit.server;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.TlsSettings;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
+
+/** Derives socket addresses and TLS settings from the configured URLs. */
+final class NodeAddresses {
+    private NodeAddresses() {}
+
+    /**
+     * Returns the TLS files for connecting to other members' client ports. Empty if the files are
+     * unusable and no URL uses https.
+     */
+    static Optional<TlsFiles> tls(NodeConfig config) {
+        boolean needed =
+                secure(config.clientUrls())
+                        || secure(config.clientHttpUrls())
+                        || secure(config.peerUrls());
+        return TlsSettings.toClientPorts(config)
+                .filter(files -> needed || TlsContexts.canUse(files));
+    }
+
+    /**
+     * Returns the TLS files of the client port. Empty if its URLs use http, even if files are
+     * configured.
+     */
+    static Optional<TlsFiles> portTls(NodeConfig config) {
+        return portTls(config, config.clientUrls());
+    }
+
+    /** Returns the TLS files for a client port that listens on {@code urls}. */
+    static Optional<TlsFiles> portTls(NodeConfig config, List<URI> urls) {
+        return TlsSettings.clientPort(config).filter(files -> secure(urls));
+    }
+
+    static boolean secure(List<URI> urls) {
+        return urls.stream().anyMatch(url -> url.getScheme().equals("https"));
+    }
+
+    static List<InetSocketAddress> addresses(List<URI> urls) {
+        return urls.stream()
+                .map(url -> MemberUrl.of(url.toString()))
+                .map(url -> new InetSocketAddress(url.host(), url.port()))
+                .toList();
+    }
+
+    static List<String> strings(List<URI> urls) {
+        return urls.stream().map(URI::toString).toList();
+    }
+}

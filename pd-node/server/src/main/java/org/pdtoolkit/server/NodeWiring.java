@@ -1,0 +1,70 @@
+package org.pdtoolkit.server;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The wiring of all subjects, in start order.
+ *
+ * @param placement empty with {@code --etcd-only}
+ */
+record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
+    NodeWiring {
+        all = List.copyOf(all);
+    }
+
+    /** Builds the wiring. A new subject needs a {@link Wiring} class and an entry here. */
+    static NodeWiring of(NodeContext node) {
+        EtcdWiring etcd = new EtcdWiring(node);
+        if (node.config().etcdOnly()) {
+            return new NodeWiring(List.of(etcd), Optional.empty());
+        }
+        PlacementWiring placement = new PlacementWiring(node);
+        ClusterWiring cluster = new ClusterWiring(node, placement.driver(), placement.store());
+        List<Wiring> all =
+                List.of(
+                        etcd,
+                        placement,
+                        cluster,
+                        new SettingsWiring(node, placement, cluster),
+                        new StoreWiring(node, placement, cluster),
+                        new RegionWiring(node, placement, cluster),
+                        new RuleWiring(placement, cluster),
+                        new OperatorWiring(node, placement, cluster),
+                        new ReplicationWiring(node, placement, cluster),
+                        new AccessWiring(node, placement, cluster),
+                        new MaintenanceWiring(placement, cluster, etcd.checks()),
+                        new KeyspaceWiring(node, placement, cluster),
+                        new GcWiring(placement, cluster),
+                        new ResourceGroupWiring(node, placement, cluster),
+                        new MetaStorageWiring(placement, etcd.guardedKv()));
+        return new NodeWiring(all, Optional.of(placement));
+    }
+
+    /** Collects one kind of handler, such as gRPC services, from all subjects. */
+    <T> List<T> collect(Function<Wiring, List<T>> kind) {
+        return all.stream().flatMap(subject -> kind.apply(subject).stream()).toList();
+    }
+
+    void start() {
+        all.forEach(Wiring::start);
+    }
+
+    void stop() {
+        backwards(Wiring::stop);
+    }
+
+    void close() {
+        backwards(Wiring::close);
+    }
+
+    private void backwards(Consumer<Wiring> action) {
+        List<Wiring> reversed = new ArrayList<>(all);
+        Collections.reverse(reversed);
+        reversed.forEach(action);
+    }
+}

@@ -1,0 +1,129 @@
+package org.pdtoolkit.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionRequests;
+import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
+import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
+import org.pdtoolkit.pdapi.grpc.region.QueryCounters;
+import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
+import org.pdtoolkit.pdapi.grpc.region.RegionFollower;
+import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
+import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
+import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
+import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionStatsEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.cluster.RunningCluster;
+
+/** Regions: heartbeats, routing queries, the sync to followers and the hot region history. */
+final class RegionWiring implements Wiring {
+    private static final Duration HOT_HISTORY_INTERVAL = Duration.ofSeconds(5);
+
+    private final NodeContext node;
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+    private final QueryCounters queries = new QueryCounters();
+    private final RegionFollower follower;
+    private final HotHistory hotHistory;
+
+    RegionWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
+        this.node = node;
+        this.placement = placement;
+        this.cluster = cluster;
+        follower =
+                new RegionFollower(
+                        placement.driver(),
+                        placement.driver(),
+                        cluster.running(),
+                        cluster.history(),
+                        node.config().name(),
+                        NodeAddresses.strings(node.config().advertiseClientUrls()),
+                        new MemberChannels(node.tls()));
+        hotHistory =
+                new HotHistory(
+                        cluster.scheduling(),
+                        node.config().dataDir().resolve("hot-regions"),
+                        SystemClock.INSTANCE::wallMillis,
+                        cluster.readPool().executor());
+        queries.register(node.metrics());
+    }
+
+    @Override
+    public List<PdCalls> calls() {
+        PdChecks checks = new PdChecks(placement.leadership(), placement.cluster());
+        RunningCluster running = cluster.running();
+        BucketReports buckets =
+                new BucketReports(running, cluster.heartbeatMetrics()::bucketsReported);
+        return List.of(
+                new HeartbeatCalls(
+                        checks,
+                        running,
+                        cluster.stores(),
+                        cluster.streams(),
+                        buckets,
+                        cluster.replication()),
+                new RegionCalls(checks, running, follower::inStep, queries),
+                cluster.syncCalls());
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        PdCluster bootstrap = placement.cluster();
+        PdScheduling scheduling = cluster.scheduling();
+        BackgroundPool readPool = cluster.readPool();
+        return List.of(
+                new HotHistoryEndpoints(bootstrap, hotHistory),
+                new RegionEndpoints(
+                        this::knowsAllRegions,
+                        scheduling,
+                        new KeyspaceDirectory(scheduling::records),
+                        readPool),
+                new RegionCheckEndpoints(bootstrap, scheduling, readPool),
+                new RegionStatsEndpoints(bootstrap, scheduling, readPool),
+                new RegionWorkEndpoints(
+                        bootstrap,
+                        scheduling,
+                        new RegionRequests(new LongRequests(scheduling, node.threads().timer()))),
+                new CacheEndpoints(bootstrap, cluster.running(), this::resync));
+    }
+
+    /** Returns whether this member is the leader, or a follower that has caught up with it. */
+    private boolean knowsAllRegions() {
+        return placement.cluster().bootstrapped() || follower.inStep();
+    }
+
+    /** Clears the region cache and requests all regions from the leader. */
+    private CompletionStage<Void> resync() {
+        return cluster.running().forgetRegions().thenRun(follower::restart);
+    }
+
+    @Override
+    public void start() {
+        NodeThreads threads = node.threads();
+        threads.every(
+                Duration.ofMillis(StoreStreams.KEEP_ALIVE_MILLIS), cluster.streams()::keepAlive);
+        threads.every(
+                Duration.ofMillis(SyncCalls.KEEP_ALIVE_MILLIS), cluster.syncCalls()::keepAlive);
+        threads.every(Duration.ofMillis(RegionFollower.TICK_MILLIS), follower::tick);
+        threads.every(HOT_HISTORY_INTERVAL, hotHistory::tick);
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

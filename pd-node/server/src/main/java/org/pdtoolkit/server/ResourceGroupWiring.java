@@ -1,0 +1,51 @@
+package org.pdtoolkit.server;
+
+import io.grpc.BindableService;
+import java.time.Duration;
+import java.util.List;
+import org.pdtoolkit.cluster.resource.ResourceGroups;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.resource.ResourceManagerService;
+import org.pdtoolkit.pdapi.http.resource.ResourceEndpoints;
+
+/** Resource groups and their token buckets. */
+final class ResourceGroupWiring implements Wiring {
+    private static final Duration SAVE_TOKENS_INTERVAL = Duration.ofSeconds(60);
+    private static final Duration SHARE_LIMITS_INTERVAL = Duration.ofSeconds(1);
+
+    private final NodeContext node;
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+    private final ResourceGroups groups;
+
+    ResourceGroupWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
+        this.node = node;
+        this.placement = placement;
+        this.cluster = cluster;
+        groups =
+                new ResourceGroups(
+                        node.runtime().kv(),
+                        SystemClock.INSTANCE::wallMillis,
+                        cluster.unreadableKeys());
+        placement.driver().requires(groups);
+    }
+
+    @Override
+    public List<BindableService> services() {
+        return List.of(new ResourceManagerService(placement.leadership(), groups));
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        return List.of(
+                new ResourceEndpoints(
+                        groups, new ControllerSettings(placement.kv()), cluster.keyspaces()));
+    }
+
+    @Override
+    public void start() {
+        node.threads().every(SAVE_TOKENS_INTERVAL, groups::save);
+        node.threads().every(SHARE_LIMITS_INTERVAL, groups::shareLimits);
+    }
+}

@@ -1,0 +1,81 @@
+package org.pdtoolkit.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.cluster.settings.ConfigItems;
+import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
+import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.server.observe.Logging;
+import org.pdtoolkit.server.settings.NodeView;
+
+/** The replicated settings and the log level. */
+final class SettingsWiring implements Wiring {
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final NodeContext node;
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+
+    SettingsWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
+        this.node = node;
+        this.placement = placement;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        PdCluster bootstrap = placement.cluster();
+        ReplicatedConfig config =
+                new ReplicatedConfig(
+                        cluster.scheduling(),
+                        placement.kv(),
+                        cluster.temporarySettings(),
+                        SystemClock.INSTANCE::wallMillis);
+        NodeView defaults = new NodeView(defaultConfig(), () -> "info");
+        ConfigItems items =
+                new ConfigItems(
+                        config,
+                        new ControllerSettings(placement.kv()),
+                        defaults,
+                        this::clientUrls,
+                        Logging::setLevel);
+        return List.of(
+                new ConfigEndpoints(
+                        bootstrap,
+                        config,
+                        new NodeView(node.config(), Logging::level),
+                        defaults,
+                        items),
+                new LogEndpoints(bootstrap, items));
+    }
+
+    private List<String> clientUrls() {
+        return placement.leadership().members().stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .toList();
+    }
+
+    private static NodeConfig defaultConfig() {
+        if (ConfigLoader.load(new String[0], Map.of()) instanceof LoadResult.Start start) {
+            return start.config();
+        }
+        throw new IllegalStateException("the default configuration is invalid");
+    }
+
+    @Override
+    public void start() {
+        // If a cleanup fails, the next one removes the same settings.
+        node.threads()
+                .every(
+                        EXPIRY_INTERVAL,
+                        () -> cluster.temporarySettings().clean(cluster.scheduling()));
+    }
+}

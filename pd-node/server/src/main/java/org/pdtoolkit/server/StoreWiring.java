@@ -1,0 +1,90 @@
+package org.pdtoolkit.server;
+
+import java.util.List;
+import org.pdtoolkit.cluster.store.RecoveryRequests;
+import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreHeartbeats;
+import org.pdtoolkit.cluster.store.Upkeep;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
+import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
+import org.pdtoolkit.pdapi.http.MemberClient;
+import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
+import org.pdtoolkit.pdapi.http.store.ProgressEndpoints;
+import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
+import org.pdtoolkit.pdapi.http.store.ResolvedEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
+import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.driver.PlacementDriver;
+
+/** Stores: registration, heartbeats, limits, state changes, resolved TS and unsafe recovery. */
+final class StoreWiring implements Wiring {
+    private static final int RESOLVED_TS_MILLIS = 1_000;
+    private static final int UPKEEP_MILLIS = 1_000;
+
+    private final NodeContext node;
+    private final PlacementWiring placement;
+    private final ClusterWiring cluster;
+    private final StoreConfigSync configSync;
+
+    StoreWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
+        this.node = node;
+        this.placement = placement;
+        this.cluster = cluster;
+        configSync = new StoreConfigSync(cluster.scheduling(), new MemberClient(node.tls()));
+    }
+
+    @Override
+    public List<PdCalls> calls() {
+        PlacementDriver driver = placement.driver();
+        StoreDirectory stores = cluster.stores();
+        StoreHeartbeats heartbeats =
+                new StoreHeartbeats(cluster.scheduling(), stores, SystemClock.INSTANCE::wallNanos);
+        heartbeats.listener(cluster.heartbeatMetrics()::answered);
+        return List.of(
+                new StoreCalls(
+                        driver, cluster.scheduling(), stores, heartbeats, cluster.replication()),
+                new ClusterTimestampCalls(driver, driver, cluster.timestamps(), stores));
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        PdCluster bootstrap = placement.cluster();
+        PdScheduling scheduling = cluster.scheduling();
+        StoreDirectory stores = cluster.stores();
+        StoreChanges changes = new StoreChanges(scheduling, stores);
+        SystemClock clock = SystemClock.INSTANCE;
+        return List.of(
+                new StoreEndpoints(bootstrap, scheduling, stores, changes, clock::wallNanos),
+                new LimitEndpoints(bootstrap, scheduling, stores, changes),
+                new ProgressEndpoints(bootstrap, scheduling),
+                new RecoveryEndpoints(
+                        bootstrap,
+                        new RecoveryRequests(scheduling, stores, clock::wallNanos),
+                        clock::wallMillis,
+                        clock::monotonicMillis),
+                new ResolvedEndpoints(bootstrap, scheduling, cluster.timestamps()));
+    }
+
+    @Override
+    public void start() {
+        cluster.whileRunning(RESOLVED_TS_MILLIS, cluster.timestamps()::save);
+        Upkeep upkeep = new Upkeep(cluster.scheduling(), cluster.stores());
+        cluster.whileRunning(UPKEEP_MILLIS, upkeep::stores);
+        cluster.whileRunning(UPKEEP_MILLIS, upkeep::findings);
+        if (node.config().syncStoreConfig()) {
+            // An unreachable store is not an internal error, and the sync logs its own failures.
+            cluster.whileRunning(
+                    UPKEEP_MILLIS, () -> configSync.tick().exceptionally(logged -> null));
+        }
+    }
+
+    @Override
+    public void close() {
+        configSync.close();
+    }
+}

@@ -1,0 +1,52 @@
+package org.pdtoolkit.server;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import java.util.List;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+
+/**
+ * Constructs the objects of one subject, such as stores or keyspaces, and its API handlers. {@link
+ * NodeWiring} lists all subjects.
+ *
+ * <p>The constructor takes its dependencies and registers metrics, but starts nothing. The other
+ * methods are called once each: first those that return handlers, then {@link #start}, then {@link
+ * #stop} and {@link #close}, both in reverse start order. If the node fails to start, {@link
+ * #close} is called without {@link #start} and {@link #stop}.
+ *
+ * <p>Thread: the owner of the process.
+ */
+interface Wiring extends AutoCloseable {
+    /** Returns complete gRPC services. */
+    default List<BindableService> services() {
+        return List.of();
+    }
+
+    /**
+     * Returns handlers for methods of PD's gRPC services, which share their leader and cluster id
+     * checks.
+     */
+    default List<PdCalls> calls() {
+        return List.of();
+    }
+
+    /** Returns interceptors for PD's gRPC services. */
+    default List<ServerInterceptor> interceptors() {
+        return List.of();
+    }
+
+    default List<HttpEndpoints> endpoints() {
+        return List.of();
+    }
+
+    /** Starts background work. The ports are open and the Raft member is running. */
+    default void start() {}
+
+    /** Resigns any leadership while the Raft member is still running. Blocks for a bounded time. */
+    default void stop() {}
+
+    /** Releases resources, after the ports and the Raft member are closed. */
+    @Override
+    default void close() {}
+}
