@@ -3,15 +3,17 @@ package org.pdtoolkit.cluster.record;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
@@ -259,6 +261,16 @@ public final class ConfigDocument {
                 : new StoreLimit(rate(limit, ADD_PEER), rate(limit, REMOVE_PEER));
     }
 
+    /** Returns a mutable copy of the readable entries of {@code store-limit}, by store id. */
+    public Map<Long, StoreLimit> storeLimits() {
+        Map<Long, StoreLimit> limits = new HashMap<>();
+        for (String key : object(get(SCHEDULE, STORE_LIMIT)).keySet()) {
+            long id = Long.parseUnsignedLong(key);
+            limits.put(id, storeLimit(id));
+        }
+        return limits;
+    }
+
     private static double rate(Object limit, String name) {
         return ((Number) object(limit).get(name)).doubleValue();
     }
@@ -270,15 +282,18 @@ public final class ConfigDocument {
         return withStoreLimits(Collections.singletonMap(storeId, limit));
     }
 
-    /** Like {@link #withStoreLimit} for many stores, in linear time. */
+    /** Like {@link #withStoreLimit} for many stores. Returns this document if nothing changes. */
     public ConfigDocument withStoreLimits(Map<Long, StoreLimit> limits) {
-        Map<String, Object> all = new LinkedHashMap<>(object(stored(SCHEDULE, STORE_LIMIT)));
+        Object before = Objects.requireNonNullElse(stored(SCHEDULE, STORE_LIMIT), Map.of());
+        Map<String, Object> all = new TreeMap<>(object(before));
         limits.forEach(
                 (storeId, limit) ->
                         all.compute(
                                 Long.toUnsignedString(storeId),
                                 (id, old) -> limit == null ? null : json(limit)));
-        return put(all, SCHEDULE, STORE_LIMIT);
+        // Compared as JSON, because a rate of 15.0 is parsed back as a Long.
+        boolean unchanged = JsonTree.encode(all).equals(JsonTree.encode(before));
+        return unchanged ? this : put(all, SCHEDULE, STORE_LIMIT);
     }
 
     private static Map<String, Object> json(StoreLimit limit) {
@@ -287,17 +302,5 @@ public final class ConfigDocument {
         fields.put(REMOVE_PEER, limit.removePeer());
         fields.forEach(ValueRange.STORE_RATE::check);
         return fields;
-    }
-
-    /** Applies the limits of single stores to {@code limits}. */
-    void applyTo(StoreLimits limits) {
-        object(get(SCHEDULE, STORE_LIMIT))
-                .forEach(
-                        (key, limit) -> {
-                            long id = Long.parseUnsignedLong(key);
-                            limits.rate(id, StoreLimits.Change.ADD_PEER, rate(limit, ADD_PEER));
-                            limits.rate(
-                                    id, StoreLimits.Change.REMOVE_PEER, rate(limit, REMOVE_PEER));
-                        });
     }
 }

@@ -31,7 +31,8 @@ public final class ConfigRecords implements RecordReader {
         Cluster cluster = into.cluster();
         ConfigDocument config = ConfigDocument.of(records);
         cluster.settings(config.settings());
-        config.applyTo(cluster.limits());
+        StoreLimitConfig limits = new StoreLimitConfig(config);
+        cluster.stores().all().forEach(store -> limits.apply(store.info(), cluster.limits()));
         if (records.under("rules/").isEmpty()) {
             // Until a rule is stored, the default rule follows the replication settings.
             RuleSet standard = RuleSet.standard(cluster.settings());

@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.settings;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -7,8 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
@@ -26,6 +30,7 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
@@ -52,13 +57,31 @@ public final class ReplicatedConfig {
         this.unixMillis = unixMillis;
     }
 
-    /** As they are now. */
+    /** Returns the current settings as the API shows them, with a limit for each store. */
     public CompletableFuture<ConfigDocument> read() {
         Records records = cluster.records();
-        return records.paths().isEmpty()
-                ? kv.read(Op.Range.of(kv.key(Records.CONFIG)))
-                        .thenApply(found -> document(found.first()))
-                : CompletableFuture.completedFuture(ConfigDocument.of(records));
+        if (!records.paths().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    expanded(ConfigDocument.of(records), records.under(Records.STORES)));
+        }
+        Bytes prefix = kv.key(Records.STORES);
+        return kv.read(Op.Range.of(kv.key(Records.CONFIG)))
+                .thenCombine(
+                        kv.read(Op.Range.of(KeyRange.prefix(prefix))),
+                        (config, found) -> {
+                            Map<String, Bytes> stores = new HashMap<>();
+                            for (KeyValue pair : found.pairs()) {
+                                stores.put(
+                                        Records.STORES
+                                                + pair.key().toUtf8().substring(prefix.size()),
+                                        pair.value());
+                            }
+                            return expanded(document(config.first()), stores);
+                        });
+    }
+
+    private static ConfigDocument expanded(ConfigDocument config, Map<String, Bytes> stores) {
+        return new StoreLimitConfig(config).expanded(StoreRecords.infos(stores));
     }
 
     private static ConfigDocument document(KeyValue pair) {
@@ -97,7 +120,8 @@ public final class ReplicatedConfig {
             return Change.none(null);
         }
         ConfigChecks.checkRequest(before, after);
-        Change.Writes writes = new Change.Writes().put(Records.CONFIG, after.encode());
+        Change.Writes writes =
+                new Change.Writes().put(Records.CONFIG, keepLimits(before, after, state).encode());
         Settings old = before.settings();
         Settings next = after.settings();
         if (old.on(Setting.ENABLE_PLACEMENT_RULES) && !next.on(Setting.ENABLE_PLACEMENT_RULES)) {
@@ -106,6 +130,24 @@ public final class ReplicatedConfig {
             changeRule(old, next, state.cluster().rules(), writes);
         }
         return writes.answer(null);
+    }
+
+    /**
+     * Keeps the limits of existing stores: a new default applies only to stores that join later.
+     */
+    private static ConfigDocument keepLimits(
+            ConfigDocument before, ConfigDocument after, Scheduling state) {
+        StoreLimitConfig old = new StoreLimitConfig(before);
+        StoreLimitConfig next = new StoreLimitConfig(after);
+        if (old.defaultLimit().equals(next.defaultLimit())) {
+            return after;
+        }
+        List<StoreInfo> implied =
+                state.cluster().stores().all().stream()
+                        .map(Store::info)
+                        .filter(store -> after.storeLimit(store.id()) == null)
+                        .toList();
+        return next.with(implied, old::of);
     }
 
     private static void refuseForTiflash(Scheduling state) {

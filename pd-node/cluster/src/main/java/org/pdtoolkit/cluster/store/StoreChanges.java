@@ -5,16 +5,19 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
+import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
@@ -33,8 +36,6 @@ import org.pdtoolkit.wire.metapb.StoreState;
  * <p>Thread: "regions".
  */
 public final class StoreChanges {
-    /** PD's number for a limit that never holds anything back. */
-    private static final double UNLIMITED = 100_000_000;
 
     private static final String ENGINE = "engine";
 
@@ -72,28 +73,38 @@ public final class StoreChanges {
         if (!offline && !destroyed) {
             checkOthers(state, id);
         }
-        ConfigDocument config = ConfigDocument.of(cluster.records());
-        StoreLimit before = limit(config, id);
+        StoreLimit before = limitOf(store);
         if (!offline) {
             limitsBefore.put(id, before);
         }
-        return new Change.Writes()
-                .put(
-                        Records.store(id),
-                        encoded(
-                                store.toBuilder()
-                                        .setState(StoreState.Offline)
-                                        .setNodeState(NodeState.Removing)
-                                        .setPhysicallyDestroyed(destroyed)))
-                .put(
-                        Records.CONFIG,
-                        config.withStoreLimit(id, new StoreLimit(before.addPeer(), UNLIMITED))
-                                .encode())
+        Store removing =
+                store.toBuilder()
+                        .setState(StoreState.Offline)
+                        .setNodeState(NodeState.Removing)
+                        .setPhysicallyDestroyed(destroyed)
+                        .build();
+        return save(removing, new StoreLimit(before.addPeer(), StoreLimitConfig.UNLIMITED));
+    }
+
+    /** Writes a store's record, and the config record only if the limit requires it. */
+    private Change<Void> save(Store store, StoreLimit limit) {
+        ConfigDocument config = ConfigDocument.of(cluster.records());
+        StoreLimitConfig limits = new StoreLimitConfig(config);
+        long id = store.getId();
+        // Passing all stores drops the redundant entries of earlier releases in a single write.
+        List<StoreInfo> all =
+                stores.all().stream()
+                        .map(other -> StoreRecords.info(other.getId() == id ? store : other))
+                        .toList();
+        return configWrites(
+                        config, limits.with(all, one -> one.id() == id ? limit : limits.of(one)))
+                .put(Records.store(id), Bytes.wrap(store.toByteArray()))
                 .answer(null);
     }
 
-    private static Bytes encoded(Store.Builder store) {
-        return Bytes.wrap(store.build().toByteArray());
+    private StoreLimit limitOf(Store store) {
+        return new StoreLimitConfig(ConfigDocument.of(cluster.records()))
+                .of(StoreRecords.info(store));
     }
 
     private static void refuseIfGone(Store store) {
@@ -137,20 +148,10 @@ public final class StoreChanges {
         if (store.getState() == StoreState.Up) {
             return Change.none(null);
         }
-        Change.Writes writes =
-                new Change.Writes()
-                        .put(
-                                Records.store(id),
-                                encoded(
-                                        store.toBuilder()
-                                                .setState(StoreState.Up)
-                                                .setNodeState(NodeState.Serving)));
         StoreLimit before = limitsBefore.remove(id);
-        if (before != null) {
-            ConfigDocument config = ConfigDocument.of(cluster.records());
-            writes.put(Records.CONFIG, config.withStoreLimit(id, before).encode());
-        }
-        return writes.answer(null);
+        return save(
+                store.toBuilder().setState(StoreState.Up).setNodeState(NodeState.Serving).build(),
+                before == null ? limitOf(store) : before);
     }
 
     /**
@@ -179,12 +180,10 @@ public final class StoreChanges {
         return store;
     }
 
-    private static Change<Void> labelled(Scheduling state, Store store, List<StoreLabel> labels) {
+    private Change<Void> labelled(Scheduling state, Store store, List<StoreLabel> labels) {
         Store changed = store.toBuilder().clearLabels().addAllLabels(labels).build();
         StoreRegistration.checkLabels(changed, state.cluster().settings());
-        return new Change.Writes()
-                .put(Records.store(store.getId()), Bytes.wrap(changed.toByteArray()))
-                .answer(null);
+        return save(changed, limitOf(store));
     }
 
     public Change<Void> unlabel(Scheduling state, long id, String key) {
@@ -247,44 +246,50 @@ public final class StoreChanges {
 
     private Change<Void> limited(Collection<Long> ids, NewLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
-        Map<Long, StoreLimit> limits = new HashMap<>();
-        ids.forEach(id -> limits.put(id, limit.instead(limit(config, id))));
-        return withLimits(config, limits).answer(null);
+        StoreLimitConfig limits = new StoreLimitConfig(config);
+        List<StoreInfo> limited = ids.stream().map(stores::stored).map(StoreRecords::info).toList();
+        ConfigDocument changed =
+                limits.with(
+                        limited,
+                        store ->
+                                limit.instead(
+                                        Objects.requireNonNullElse(
+                                                limits.of(store), limits.defaultLimit())));
+        return configWrites(config, changed).answer(null);
     }
 
-    /**
-     * @param limits by store id; a null value removes the store's limit
-     */
-    private static Change.Writes withLimits(ConfigDocument config, Map<Long, StoreLimit> limits) {
-        return new Change.Writes().put(Records.CONFIG, config.withStoreLimits(limits).encode());
+    private static Change.Writes configWrites(ConfigDocument before, ConfigDocument after) {
+        Change.Writes writes = new Change.Writes();
+        return after == before ? writes : writes.put(Records.CONFIG, after.encode());
     }
 
-    /** Limits all stores, those too that are yet to come. */
+    /** Sets the limit of all stores, and the default for stores that join later. */
     public Change<Void> limitAll(NewLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
-        StoreLimit standard = limit.instead(standard(config));
-        config =
-                config.with(Setting.DEFAULT_ADD_PEER_LIMIT, standard.addPeer())
-                        .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, standard.removePeer());
-        Map<Long, StoreLimit> limits = new HashMap<>();
-        for (Store store : stores.all()) {
-            StoreLimit own = config.storeLimit(store.getId());
-            if (own != null) {
-                limits.put(store.getId(), limit.instead(own));
-            }
-        }
-        return withLimits(config, limits).answer(null);
+        StoreLimitConfig before = new StoreLimitConfig(config);
+        StoreLimit byDefault = limit.instead(before.defaultLimit());
+        StoreLimitConfig after =
+                new StoreLimitConfig(
+                        config.with(Setting.DEFAULT_ADD_PEER_LIMIT, byDefault.addPeer())
+                                .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, byDefault.removePeer()));
+        List<StoreInfo> limited =
+                stores.all().stream()
+                        .map(StoreRecords::info)
+                        .filter(store -> before.of(store) != null)
+                        .toList();
+        return configWrites(config, after.with(limited, store -> limit.instead(before.of(store))))
+                .answer(null);
     }
 
-    private static StoreLimit limit(ConfigDocument config, long id) {
-        StoreLimit own = config.storeLimit(id);
-        return own == null ? standard(config) : own;
-    }
-
-    private static StoreLimit standard(ConfigDocument config) {
-        return new StoreLimit(
-                config.settings().ratio(Setting.DEFAULT_ADD_PEER_LIMIT),
-                config.settings().ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT));
+    /** Returns the limits by store id. Thread: any. */
+    public Map<Long, StoreLimit> limits(boolean includeTombstones) {
+        ConfigDocument config =
+                new StoreLimitConfig(ConfigDocument.of(cluster.records()))
+                        .expanded(stores.all().stream().map(StoreRecords::info).toList());
+        Map<Long, StoreLimit> limits = config.storeLimits();
+        limits.keySet()
+                .removeIf(id -> !includeTombstones && (!stores.knows(id) || stores.removed(id)));
+        return limits;
     }
 
     /** Deletes the tombstones that are proven to hold no peers, see {@link DrainCheck}. */
@@ -303,10 +308,8 @@ public final class StoreChanges {
             }
             forgotten.put(id, null);
         }
-        Change.Writes writes =
-                forgotten.isEmpty()
-                        ? new Change.Writes()
-                        : withLimits(ConfigDocument.of(cluster.records()), forgotten);
+        ConfigDocument config = ConfigDocument.of(cluster.records());
+        Change.Writes writes = configWrites(config, config.withStoreLimits(forgotten));
         forgotten.keySet().forEach(id -> StoreRecords.forget(writes, id));
         return writes.then(
                 done -> {

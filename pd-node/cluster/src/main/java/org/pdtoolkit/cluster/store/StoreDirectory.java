@@ -117,7 +117,7 @@ public final class StoreDirectory {
     }
 
     /** Returns null for an invalid record, which {@link StoreRecords} reports. */
-    private static Store decodeOrNull(String path, Bytes encoded) {
+    static Store decodeOrNull(String path, Bytes encoded) {
         try {
             return decode(path, encoded);
         } catch (IllegalArgumentException e) {

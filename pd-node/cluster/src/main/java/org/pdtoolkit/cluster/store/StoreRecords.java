@@ -3,9 +3,12 @@ package org.pdtoolkit.cluster.store;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
@@ -66,9 +69,10 @@ public final class StoreRecords implements RecordReader {
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Cluster cluster = into.cluster();
+        StoreLimitConfig limits = new StoreLimitConfig(ConfigDocument.of(records));
         for (String path : changed) {
             try {
-                read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, cluster);
+                read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, limits, cluster);
             } catch (NumberFormatException e) {
                 if (records.get(path) != null) {
                     cluster.failures().invalidRecord(path, "the key does not name a store id");
@@ -77,7 +81,7 @@ public final class StoreRecords implements RecordReader {
         }
     }
 
-    private void read(long id, Records records, Cluster cluster) {
+    private void read(long id, Records records, StoreLimitConfig limits, Cluster cluster) {
         StoreInfo info = info(id, records, cluster);
         if (info == null) {
             cluster.stores().remove(id);
@@ -85,6 +89,7 @@ public final class StoreRecords implements RecordReader {
             return;
         }
         cluster.ids().observe(id);
+        limits.apply(info, cluster.limits());
         Store store = cluster.stores().get(id);
         if (store == null) {
             store = new Store(info);
@@ -131,6 +136,15 @@ public final class StoreRecords implements RecordReader {
                     "invalid store weight " + weight + ": expected a finite number, 0 or more");
         }
         return weight;
+    }
+
+    /** Decodes store records, given by path, and skips invalid ones. */
+    public static List<StoreInfo> infos(Map<String, Bytes> records) {
+        return records.entrySet().stream()
+                .map(record -> StoreDirectory.decodeOrNull(record.getKey(), record.getValue()))
+                .filter(Objects::nonNull)
+                .map(StoreRecords::info)
+                .toList();
     }
 
     static StoreInfo info(org.pdtoolkit.wire.metapb.Store store) {

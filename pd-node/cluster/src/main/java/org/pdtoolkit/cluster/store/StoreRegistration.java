@@ -3,15 +3,19 @@ package org.pdtoolkit.cluster.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
+import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.GoText;
@@ -33,9 +37,6 @@ public final class StoreRegistration {
     private static final String TIFLASH = "tiflash";
     private static final Set<String> ENGINES = Set.of("", "tikv", TIFLASH, "tiflash_compute");
     private static final Set<String> ENGINE_LABELS = Set.of(ENGINE, "engine_role");
-
-    /** Peers a minute of a TiFlash store, which has fewer and larger ones. */
-    private static final double TIFLASH_LIMIT = 30;
 
     private final PdScheduling cluster;
     private final StoreDirectory stores;
@@ -69,7 +70,7 @@ public final class StoreRegistration {
         Store known = stores.get(store.getId());
         Store kept = known == null ? store : merged(known, store);
         checkLabels(kept, settings);
-        ConfigDocument changed = withLimit(withVersion(config, stores, kept), kept, settings);
+        ConfigDocument changed = withLimit(withVersion(config, stores, kept), known, kept);
         Change.Writes writes = new Change.Writes();
         if (changed != config) {
             writes.put(Records.CONFIG, changed.encode());
@@ -226,17 +227,18 @@ public final class StoreRegistration {
                 : config.withClusterVersion(oldest);
     }
 
-    private static ConfigDocument withLimit(ConfigDocument config, Store store, Settings settings) {
-        if (config.storeLimit(store.getId()) != null) {
-            return config;
-        }
-        boolean tiflash = label(store, ENGINE).equals(TIFLASH);
-        return config.withStoreLimit(
-                store.getId(),
-                tiflash
-                        ? new ConfigDocument.StoreLimit(TIFLASH_LIMIT, TIFLASH_LIMIT)
-                        : new ConfigDocument.StoreLimit(
-                                settings.ratio(Setting.DEFAULT_ADD_PEER_LIMIT),
-                                settings.ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT)));
+    /**
+     * Gives a new store its initial limit, and keeps the limit of a known store.
+     *
+     * @param known the store before this registration; null if it is new
+     */
+    private static ConfigDocument withLimit(ConfigDocument config, Store known, Store store) {
+        StoreLimitConfig limits = new StoreLimitConfig(config);
+        StoreInfo info = StoreRecords.info(store);
+        StoreLimit wanted =
+                known == null ? limits.initial(info) : limits.of(StoreRecords.info(known));
+        return Objects.equals(wanted, limits.of(info))
+                ? config
+                : limits.with(List.of(info), same -> wanted);
     }
 }

@@ -35,6 +35,9 @@ public final class ScriptedScheduling implements PdScheduling {
     /** How many changes wrote something. */
     public int written;
 
+    /** Total size of the values that were written. */
+    public long writtenBytes;
+
     /** Told what became of each report. */
     public Consumer<RegionChange> listener = change -> {};
 
@@ -84,6 +87,7 @@ public final class ScriptedScheduling implements PdScheduling {
     private <T> T store(Change<T> change) {
         change.writes().keySet().forEach(scheduling.cluster().failures()::corrected);
         written += change.writes().isEmpty() ? 0 : 1;
+        change.writes().values().forEach(value -> writtenBytes += value.map(Bytes::size).orElse(0));
         records = records.with(change.writes());
         for (RecordReader reader : readers) {
             Map<String, Boolean> its = new HashMap<>();

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
 import org.pdtoolkit.cluster.record.ValueRange;
-import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreChanges.NewLimit;
 import org.pdtoolkit.cluster.store.StoreDirectory;
@@ -53,30 +53,29 @@ public final class LimitEndpoints implements HttpEndpoints {
                 .add("POST", "/store/{id}/limit", this::set);
     }
 
-    private ConfigDocument config(String attempt) {
+    private void config(String attempt) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         String version = config.settings().text(Setting.STORE_LIMIT_VERSION);
         if (!version.equals("v1")) {
             throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
         }
-        return config;
     }
 
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
-        ConfigDocument config = config("get");
+        config("get");
         String asked = Query.first(call, "include_tombstone");
         boolean removed = !asked.isEmpty() && GoNumbers.flag(asked);
         Map<String, Object> shown = new TreeMap<>();
-        if (ConfigView.section(config, "schedule").get("store-limit") instanceof Map<?, ?> limits) {
-            limits.forEach(
-                    (text, limit) -> {
-                        long id = Long.parseUnsignedLong((String) text);
-                        if (removed || (stores.knows(id) && !stores.removed(id))) {
-                            shown.put((String) text, limit);
-                        }
-                    });
-        }
+        changes.limits(removed)
+                .forEach((id, limit) -> shown.put(Long.toUnsignedString(id), json(limit)));
         return CompletableFuture.completedFuture(Replies.tree(200, shown));
+    }
+
+    private static Map<String, Object> json(StoreLimit limit) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put(ADD_PEER, limit.addPeer());
+        json.put(REMOVE_PEER, limit.removePeer());
+        return json;
     }
 
     private static void refuseTime(HttpCall call) {

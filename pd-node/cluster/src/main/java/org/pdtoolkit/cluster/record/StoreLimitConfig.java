@@ -1,0 +1,100 @@
+package org.pdtoolkit.cluster.record;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreLimits;
+
+/**
+ * The limit of each store: its entry in {@code schedule.store-limit}, or else an implied limit.
+ *
+ * <p>PD stores an entry for every store. That rewrites the whole config record whenever a store
+ * joins or leaves, and MVCC keeps every version. Here an entry is stored only if it differs from
+ * the implied limit, which is {@code default-store-limit} (30 for TiFlash), with an unlimited
+ * remove-peer rate while the store is Offline. A Tombstone store has no implied limit.
+ *
+ * <p>Code that changes the default, or a store's engine or state, must call {@link #with} to keep
+ * the limits that are not meant to change.
+ *
+ * <p>Thread: safe, immutable.
+ */
+public final class StoreLimitConfig {
+    /** PD's value for an unlimited rate. */
+    public static final double UNLIMITED = 100_000_000;
+
+    private static final StoreLimit TIFLASH = new StoreLimit(30, 30);
+
+    private final ConfigDocument config;
+    private final StoreLimit defaultLimit;
+
+    public StoreLimitConfig(ConfigDocument config) {
+        Settings settings = config.settings();
+        this.config = config;
+        this.defaultLimit =
+                new StoreLimit(
+                        settings.ratio(Setting.DEFAULT_ADD_PEER_LIMIT),
+                        settings.ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT));
+    }
+
+    public StoreLimit defaultLimit() {
+        return defaultLimit;
+    }
+
+    /** Returns the store's limit, or null for a Tombstone store without an entry. */
+    public StoreLimit of(StoreInfo store) {
+        StoreLimit entry = config.storeLimit(store.id());
+        return entry == null ? implied(store) : entry;
+    }
+
+    /** Returns the limit of a store that registers for the first time, whatever its state. */
+    public StoreLimit initial(StoreInfo store) {
+        return Objects.requireNonNullElse(config.storeLimit(store.id()), engineDefault(store));
+    }
+
+    private StoreLimit engineDefault(StoreInfo store) {
+        return store.label("engine").equals("tiflash") ? TIFLASH : defaultLimit;
+    }
+
+    private StoreLimit implied(StoreInfo store) {
+        return switch (store.state()) {
+            case PREPARING, SERVING -> engineDefault(store);
+            case REMOVING -> new StoreLimit(engineDefault(store).addPeer(), UNLIMITED);
+            case REMOVED -> null;
+        };
+    }
+
+    /**
+     * Returns a document in which each of the stores has the given limit, with no redundant entry.
+     *
+     * @return the same document if no entry changes
+     */
+    public ConfigDocument with(
+            Collection<StoreInfo> stores, Function<StoreInfo, StoreLimit> limit) {
+        Map<Long, StoreLimit> entries = new HashMap<>();
+        for (StoreInfo store : stores) {
+            StoreLimit wanted = limit.apply(store);
+            entries.put(store.id(), Objects.equals(wanted, implied(store)) ? null : wanted);
+        }
+        return config.withStoreLimits(entries);
+    }
+
+    /** Returns the document as the API shows it, with an entry for each store that has a limit. */
+    public ConfigDocument expanded(Collection<StoreInfo> stores) {
+        Map<Long, StoreLimit> entries = new HashMap<>();
+        stores.forEach(store -> entries.put(store.id(), of(store)));
+        return config.withStoreLimits(entries);
+    }
+
+    /** Applies the store's limit to scheduling. */
+    public void apply(StoreInfo store, StoreLimits limits) {
+        StoreLimit limit = Objects.requireNonNullElse(of(store), defaultLimit);
+        limits.rate(store.id(), StoreLimits.Change.ADD_PEER, limit.addPeer());
+        limits.rate(store.id(), StoreLimits.Change.REMOVE_PEER, limit.removePeer());
+    }
+}
