@@ -13,10 +13,10 @@
 
   <artifactId>pdctl</artifactId>
   <name>pdctl</name>
-  <description>The operators' command and shell.</description>
+  <description>The command-line client and interactive shell for PD.</description>
 
   <properties>
-    <!-- A release build passes the real ones; pd-ctl prints None when it does not know. -->
+    <!-- A release build overrides these. Like pd-ctl, pdctl prints None if they are unknown. -->
     <pdctl.git.hash>None</pdctl.git.hash>
     <pdctl.git.branch>None</pdctl.git.branch>
   </properties>
@@ -34,7 +34,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <!-- These load for a flag that asks for them, or for a file that needs them. -->
+    <!-- The libraries below are only loaded by the flags, files or commands that need them. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -54,6 +54,11 @@
     <dependency>
       <groupId>net.thisptr</groupId>
       <artifactId>jackson-jq</artifactId>
+    </dependency>
+    <!-- Only the HPACK codec is used, for gRPC. Jetty's and Netty's pull in logging and I/O stacks. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5-h2</artifactId>
     </dependency>
   </dependencies>
 
@@ -79,7 +84,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- At the same time run only tests that say so: they do nothing but wait. -->
+            <!-- Only tests marked CONCURRENT run in parallel; they mostly wait. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.strategy = fixed
@@ -88,7 +93,7 @@
           </properties>
         </configuration>
       </plugin>
-      <!-- target/dist is what scripts/build hands out: this module's jar beside all it runs with. -->
+      <!-- scripts/build distributes target/dist: this module's jar and its runtime dependencies. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

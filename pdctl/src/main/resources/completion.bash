@@ -20,7 +20,7 @@ _pdctl() {
                     @PATHS@) path+=" $word" ;;
                     *) args=$((args + 1)) ;;
                 esac
-                # Another command begins behind these.
+                # A nested command starts after these words.
                 case "$path $args" in
                     ' help 0' | ' watch 1') path= args=0 ;;
                 esac

@@ -1,4 +1,4 @@
-# Completion for pdctl; keep it as ~/.config/fish/completions/pdctl.fish
+# Completion for pdctl; save it as ~/.config/fish/completions/pdctl.fish
 function __pdctl
     set -l path ''
     set -l args 0
@@ -22,7 +22,7 @@ function __pdctl
                     case '*'
                         set args (math $args + 1)
                 end
-                # Another command begins behind these.
+                # A nested command starts after these words.
                 switch "$path $args"
                     case ' help 0' ' watch 1'
                         set path ''

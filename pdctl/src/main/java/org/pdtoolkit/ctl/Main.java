@@ -12,13 +12,13 @@ import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.shell.Shell;
 
-/** The process: whether it runs one command, a script or the shell. */
+/** The entry point of pdctl. Runs a single command, a script or the interactive shell. */
 public final class Main {
     private static boolean shellRan;
 
     private Main() {}
 
-    /** Runs and exits with the number of an {@link ExitCode}. */
+    /** Runs pdctl and exits the JVM with the resulting {@link ExitCode}. */
     public static void main(String[] args) {
         Console console = ProcessStreams.console();
         if (console.tty().err()) {
@@ -26,16 +26,18 @@ public final class Main {
         }
         int exit = run(args, console);
         if (shellRan) {
-            // Its library has files to remove.
+            // Run the shutdown hooks, because JLine has temporary files to delete.
             System.exit(exit);
         }
-        // All is written. An orderly exit would first look for somebody who logs it, in every jar.
+        // All output is flushed. System.exit would be slower: it first searches every jar for a
+        // logger to log the exit.
         Runtime.getRuntime().halt(exit);
     }
 
     /**
-     * After Ctrl-C, for an orderly end leaves this out: a JVM does not die of the signal, and so
-     * the prompt of the shell would follow on the ^C of the terminal.
+     * Shutdown hook that prints a newline after Ctrl-C; a normal exit halts the JVM and skips it.
+     * The JVM exits instead of being killed by SIGINT, so the user's shell would otherwise print
+     * its prompt right after the ^C.
      */
     private static void endLine(Console console) {
         if (!shellRan) {
@@ -44,7 +46,7 @@ public final class Main {
     }
 
     /**
-     * Runs as the process does, with streams that are no terminals.
+     * Runs pdctl in this JVM with the given streams, which are treated as non-terminals.
      *
      * @return the exit code
      */
@@ -72,16 +74,17 @@ public final class Main {
         }
         if (start.interactive()) {
             throw CtlException.usage(
-                    "the shell needs a terminal, but its input or output is none",
-                    "drop -i to run the lines of the input, or give a command");
+                    "the interactive shell needs a terminal, but standard input or"
+                            + " output is redirected",
+                    "omit -i to run commands from standard input, or pass a command as arguments");
         }
         try {
             return new Script(session, start.continueOnError()).run(session.console().in(), "");
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "cannot read the commands from standard input",
-                    "give a command on the command line",
+                    "cannot read commands from standard input",
+                    "pass a command as arguments",
                     e);
         }
     }

@@ -15,8 +15,9 @@ import java.nio.file.Path;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
- * The streams of this process. The JDK tells whether input and output are both a terminal, but not
- * which one is, and not whether one is closed; Linux does.
+ * Creates the {@link Console} for the standard streams of this process. Uses Linux's /proc, because
+ * the JDK only reports whether input and output are both terminals, and cannot detect a closed
+ * stream.
  */
 final class ProcessStreams {
     private ProcessStreams() {}
@@ -30,12 +31,13 @@ final class ProcessStreams {
                         size("pdctl.columns", "COLUMNS"),
                         size("pdctl.rows", "LINES"),
                         !Boolean.getBoolean("pdctl.ascii"));
-        // With standard input closed the JVM's own files take its number; they are no script.
+        // If standard input is closed, the JVM reuses descriptor 0 for one of its own files, which
+        // must not be run as a script.
         InputStream in =
                 isOwnFile(target(0))
                         ? InputStream.nullInputStream()
                         : new FileInputStream(FileDescriptor.in);
-        // System.out encodes by locale and swallows errors; these streams do neither.
+        // Avoid System.out, which encodes by locale and swallows I/O errors.
         Console console =
                 new Console(
                         in,
@@ -48,8 +50,8 @@ final class ProcessStreams {
     }
 
     /**
-     * Standard output. A pipe fails for one reason only, which the system names in the language of
-     * its user; here it has one name.
+     * Opens standard output. A write to a pipe can only fail with EPIPE, whose message is
+     * localized, so the message is replaced by {@link Console#BROKEN_PIPE}.
      */
     private static OutputStream output(String target) {
         FileOutputStream out = new FileOutputStream(FileDescriptor.out);
@@ -68,7 +70,10 @@ final class ProcessStreams {
         };
     }
 
-    /** A launcher may say it instead: {@code -Dpdctl.tty=12} for descriptors 1 and 2. */
+    /**
+     * Returns whether the descriptor is a terminal. The launcher can override the detection: {@code
+     * -Dpdctl.tty=12} marks descriptors 1 and 2 as terminals.
+     */
     private static boolean isTerminal(int descriptor) {
         String told = System.getProperty("pdctl.tty");
         if (told != null) {
@@ -83,7 +88,9 @@ final class ProcessStreams {
                 || target.equals("/dev/console");
     }
 
-    /** What a descriptor is open on; empty where the system does not tell. */
+    /**
+     * Returns the file that the descriptor refers to, or an empty string if /proc is unavailable.
+     */
     private static String target(int descriptor) {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
@@ -98,7 +105,10 @@ final class ProcessStreams {
                 || target.endsWith("/lib/modules");
     }
 
-    /** Where a page stays for long, a process now and then is a small price. */
+    /**
+     * Updates the terminal size by running {@code stty}. Only long-running screens call this, so
+     * the cost of a subprocess is acceptable.
+     */
     private static void askTerminal(Console console) {
         if (!console.tty().out()) {
             return;
@@ -117,11 +127,14 @@ final class ProcessStreams {
                 console.resize(Integer.parseInt(size[1]), Integer.parseInt(size[0]));
             }
         } catch (IOException | NumberFormatException e) {
-            // The size stays as it was told at the start.
+            // Keep the size that was set at startup.
         }
     }
 
-    /** Size of the terminal if somebody told it; asking the terminal would take a process. */
+    /**
+     * Returns a terminal dimension from a system property or environment variable, or 0 if unset.
+     * Querying the terminal would need a subprocess.
+     */
     private static int size(String property, String variable) {
         String text = System.getProperty(property, System.getenv(variable));
         try {

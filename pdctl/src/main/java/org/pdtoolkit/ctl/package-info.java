@@ -1,9 +1,9 @@
 /**
- * pdctl: one command for scripts, one shell for people, over PD's HTTP API. It works against PD as
- * well.
+ * pdctl, a command-line client and interactive shell for PD's HTTP API. It works with both pd-node
+ * and pd-server.
  *
- * <p>{@link org.pdtoolkit.ctl.Main} decides between one command, a script and the shell. The
- * packages see each other in one direction only: {@code client} ← {@code render} ← {@code command}
- * ← {@code shell} ← this one.
+ * <p>{@link org.pdtoolkit.ctl.Main} runs a single command, a script or the shell. Package
+ * dependencies go one way: {@code client} ← {@code render} ← {@code command} ← {@code shell} ← this
+ * package.
  */
 package org.pdtoolkit.ctl;

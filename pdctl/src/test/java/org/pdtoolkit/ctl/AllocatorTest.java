@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who serves the timestamps of each datacentre, and moving that. */
+/** Tests {@code tso allocators} and its transfer subcommand. */
 class AllocatorTest {
     private static final String MEMBERS = "GET /pd/api/v1/members";
     private static final String TO_PD2 =
@@ -69,6 +69,6 @@ class AllocatorTest {
         pd.on(MEMBERS, 200, served("pd1")).on(TO_PD2, 200, "\"ok\"");
         Cli cli = run("transfer", "dc-1", "pd2", "--wait", "120ms");
         assertEquals(5, cli.exit(), cli.err());
-        assertTrue(cli.err().contains("within 120ms: pd1 does"), cli.err());
+        assertTrue(cli.err().contains("within 120ms: pd1 is the allocator"), cli.err());
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the answers of a PD, good and bad, become on the user's side. */
+/** Tests how PD's responses and connection failures map to output, errors and exit codes. */
 class AnswersTest {
     private final PdServer pd = PdServer.start();
 
@@ -23,7 +23,7 @@ class AnswersTest {
         pd.close();
     }
 
-    /** Some are asked again for ten seconds, so all of them wait at the same time. */
+    /** Run concurrently, because some cases retry for ten seconds. */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @CsvFileSource(
@@ -154,7 +154,7 @@ class AnswersTest {
                 Cli.run("-u", pd.url(), "--timeout=1s", "member", "leader_priority", "pd1", "1");
 
         assertEquals(5, read.exit(), read.err());
-        assertTrue(read.err().contains("did not answer within the time limit"), read.err());
+        assertTrue(read.err().contains("timed out"), read.err());
         assertFalse(read.err().contains("may have taken effect"), read.err());
         assertEquals(5, write.exit(), write.err());
         assertTrue(write.err().contains("may have taken effect"), write.err());
@@ -179,7 +179,7 @@ class AnswersTest {
 
         assertEquals(0, cli.exit(), cli.err());
         assertEquals("Success!\n", cli.out());
-        assertEquals("note: PD keeps whole numbers: the priority is now 5\n", cli.err());
+        assertEquals("note: PD truncates the priority to an integer; it is now 5\n", cli.err());
     }
 
     @Test
@@ -214,7 +214,7 @@ class AnswersTest {
         for (String format : List.of("json", "table")) {
             Cli cli = Cli.run("-u", pd.url(), "member", "-o", format);
             assertEquals(1, cli.exit());
-            assertTrue(cli.err().contains("not the JSON that PD sends"), cli.err());
+            assertTrue(cli.err().contains("the response is not valid JSON"), cli.err());
         }
     }
 
@@ -227,12 +227,12 @@ class AnswersTest {
 
             Cli cli = Cli.run("-u", pd.url() + "," + second.url(), "store");
 
-            String both = pd.url() + ", " + second.url() + " answered [500]";
+            String both = pd.url() + ", " + second.url() + " returned [500]";
             assertTrue(cli.err().contains(both), cli.err());
         }
     }
 
-    /** PD gives some of these a 500. */
+    /** PD returns status 500 for some missing objects, which must not cause a retry. */
     @Test
     void whatIsNotThereIsAskedForOnce() {
         try (PdServer second = PdServer.start()) {
@@ -254,7 +254,7 @@ class AnswersTest {
                     """
                     NAME                   | HINT
                     balance-leder-schedulr | did you mean 'balance-leader-scheduler'?
-                    nosuch                 | 'pdctl scheduler show' lists those that run
+                    nosuch                 | 'pdctl scheduler show' lists the running schedulers
                     evict-leader-scheduler | add evict-leader-scheduler STORE' adds it
                     label-scheduler        | 'pdctl scheduler add label-scheduler' adds it
                     """)

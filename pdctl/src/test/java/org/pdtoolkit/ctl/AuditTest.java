@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code audit}. */
+/** Tests the {@code audit} command. */
 class AuditTest {
     private static final String AUDIT = "GET /pd/api/v1/audit?limit=";
     private static final String RECORD =

@@ -1,15 +1,18 @@
 package org.pdtoolkit.ctl;
 
-/** Bodies as a cluster of three sends them, cut to what matters. */
+/** Response bodies of a three-member cluster, reduced to the fields that the tests use. */
 public final class Bodies {
     private Bodies() {}
 
-    /** The member list with a leader, which is also the Raft leader; "" for none. */
+    /**
+     * Returns a member list in which the given member is both PD and Raft leader; "" means no
+     * leader.
+     */
     public static String members(String leader) {
         return members(leader, 0, "pd1", "pd2", "pd3");
     }
 
-    /** The member list; the first member has this priority. */
+    /** Returns a member list whose first member has the given leader priority. */
     public static String members(String leader, int firstPriority, String... names) {
         StringBuilder text = new StringBuilder("{\n  \"header\": {\n    \"cluster_id\": ");
         text.append("7312605321862345678\n  },\n  \"members\": [\n");

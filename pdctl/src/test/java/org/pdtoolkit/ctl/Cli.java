@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.pdtoolkit.ctl.render.Console;
 
-/** Runs pdctl in this JVM and keeps what it said. */
+/** Runs pdctl in this JVM and captures its exit code and output. */
 record Cli(int exit, String out, String err) {
 
     static Cli run(String... args) {
@@ -26,7 +26,7 @@ record Cli(int exit, String out, String err) {
         return new Cli(exit, text(out), text(err));
     }
 
-    /** As if a person sat at a terminal and typed these lines. */
+    /** Runs pdctl as if on a terminal, with the given lines as user input. */
     static Cli atTerminal(String lines, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -40,7 +40,7 @@ record Cli(int exit, String out, String err) {
         return new Cli(Main.run(args, console), text(out), text(err));
     }
 
-    /** As if the output were a terminal of this width without colours. */
+    /** Runs pdctl as if its output were a colourless terminal of the given width. */
     static Cli onTerminal(int columns, String... args) {
         return onTerminal(Map.of("TERM", "xterm", "NO_COLOR", "1"), columns, args);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Colours where a person sees them, and nowhere else. */
+/** Tests that colours appear only on terminals and follow the environment variables. */
 class ColourTest {
     private static final String ESCAPE = "\u001b";
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Pages that PD sorts for machines, as a person at a terminal sees them. */
+/** Tests the tables for hotspots, store limits, settings and operators. */
 class ColumnsTest {
     private final PdServer pd = PdServer.start();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The completion code, run by real shells. */
+/** Runs the generated completion scripts in real shells. */
 class CompletionScriptTest {
     @TempDir Path directory;
 
@@ -87,7 +87,7 @@ class CompletionScriptTest {
         assertEquals(new TreeSet<>(List.of(all.split(" "))), words);
     }
 
-    /** Knows the members only of the address that was typed, as a real pdctl does. */
+    /** Creates a fake pdctl that returns member names only if the typed address is passed on. */
     private void makePdctl() throws IOException {
         Path pdctl = directory.resolve("pdctl");
         Files.writeString(

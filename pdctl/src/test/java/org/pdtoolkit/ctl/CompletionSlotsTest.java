@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Every place of a command line where a value can stand, and whether Tab has something for it. */
+/** Checks that nearly every argument and flag value has completion candidates. */
 class CompletionSlotsTest {
     private static final double FILLED_LEAST = 0.95;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clusters with names, and which of flag, environment and file counts. */
+/** Tests contexts and the precedence of flags, environment and configuration file. */
 class ContextTest {
     private final PdServer tokyo = PdServer.start();
     private final PdServer osaka = PdServer.start();

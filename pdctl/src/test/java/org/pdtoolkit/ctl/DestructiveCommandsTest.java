@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What cannot be undone is asked about where a person sits at a terminal, and nowhere else. */
+/** Tests that destructive commands ask for confirmation on a terminal, and only there. */
 class DestructiveCommandsTest {
     private static final String TABLE = "/tables/destructive.csv";
 
@@ -54,7 +54,7 @@ class DestructiveCommandsTest {
 
         Cli refused = typing("y", command);
         assertEquals(7, refused.exit(), refused.err());
-        assertTrue(refused.err().contains("Type " + answer + " to go on"), refused.err());
+        assertTrue(refused.err().contains("Type " + answer + " to continue"), refused.err());
         Cli rehearsed = typing("", command + " --dry-run");
         assertEquals(0, rehearsed.exit(), rehearsed.err());
         assertTrue(rehearsed.out().contains(call), rehearsed.out());
@@ -66,7 +66,7 @@ class DestructiveCommandsTest {
                         typing(answer, command),
                         typing("", command + " --yes"),
                         Cli.script(file, "-u", pd.url()),
-                        // Its output goes to another program.
+                        // No prompt when the output is a pipe.
                         Cli.run(("-u " + pd.url() + " " + command).split(" ")))) {
             assertEquals(0, done.exit(), done.err());
         }
@@ -76,7 +76,8 @@ class DestructiveCommandsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // The rule that PD has stays: the file has it, or says nothing of its group.
+                // The existing rule is kept, because the file contains it or does not touch its
+                // group.
                 "rule-bundle save --in src/test/resources/tables/rules/groups.json",
                 "rule-bundle save --partial --in src/test/resources/tables/rules/no-group.json"
             })

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Faults that are sown into a healthy cluster, and whether {@code doctor} finds just them. */
+/** Injects faults into a healthy cluster and checks that {@code doctor} reports exactly those. */
 class DoctorTest {
     private static final String API = "GET /pd/api/v1/";
     private static final String HEALTHY = "[{\"name\":\"pd1\",\"health\":true}]";
@@ -71,7 +71,7 @@ class DoctorTest {
         return name + "_bucket{le=\"" + bound + "\"} 100\n" + name + "_count 100\n";
     }
 
-    /** The checks that are not ok, each with its verdict. */
+    /** Runs {@code doctor} and returns the checks that did not pass, with their verdicts. */
     private List<String> findings(int exit) {
         Cli cli = Cli.run("-u", pd.url(), "doctor");
         assertEquals(exit, cli.exit(), cli.out() + cli.err());
@@ -149,7 +149,7 @@ class DoctorTest {
                 switch (fault) {
                     case "never started" -> "," + member("", "", "");
                     case "other version" -> "," + second.replace("v8.5.0", "v8.1.0");
-                    // Another way to write 127.0.0.1, which does not look like it.
+                    // 127.0.0.1 as a decimal number, which doctor does not recognize as loopback.
                     case "local URL" -> "," + second.replace("127.0.0.1", "2130706433");
                     case "wrong leader" -> "," + member("pd2", pd.url(), ",\"leader_priority\":5");
                     default -> "";
@@ -179,7 +179,7 @@ class DoctorTest {
                     """
                     NAME | ADVERTISED            | SAYS
                     pd1  | http://h:1,<URL>      | pd1 advertises http://h:1,<URL>, but the member
-                    pd9  | <URL>                 | pd9 answers at <URL>, the address of pd1
+                    pd9  | <URL>                 | pd9 responds at <URL>, the address of pd1
                     """)
     void aMemberListThatLeadsElsewhereIsFound(String name, String advertised, String says) {
         String urls = advertised.replace("<URL>", pd.url());
@@ -209,7 +209,7 @@ class DoctorTest {
         }
     }
 
-    /** Lives in 1999. */
+    /** Starts a server whose Date header is in 1999. */
     private static ServerSocket lateServer() throws IOException {
         int port = Integer.parseInt(PdServer.nobody().replaceAll(".*:", ""));
         ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -220,7 +220,7 @@ class DoctorTest {
                                 try (Socket socket = server.accept()) {
                                     answer(socket);
                                 } catch (IOException e) {
-                                    // Closed, by this test or by the client.
+                                    // The test or the client closed the socket.
                                 }
                             }
                         });

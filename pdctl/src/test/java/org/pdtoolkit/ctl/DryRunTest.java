@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code --dry-run} tells what would be sent and sends nothing but reads. */
+/** Tests that {@code --dry-run} prints the write request and sends only reads. */
 class DryRunTest {
     private final PdServer pd = PdServer.start();
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** {@code member history}. */
+/** Tests {@code member history}. */
 class ElectionsTest {
     private static final String ELECTIONS = "GET /pd/api/v1/members/elections";
 
@@ -29,7 +29,7 @@ class ElectionsTest {
             pd.on(ELECTIONS, 404, "404 page not found");
             Cli cli = Cli.run("-u", pd.url(), "member", "history");
             assertEquals(1, cli.exit());
-            assertTrue(cli.err().contains("does not keep its elections"), cli.err());
+            assertTrue(cli.err().contains("does not record elections"), cli.err());
         }
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What {@code scripts/env} makes of a shell. */
+/** Tests the shell environment that {@code scripts/env} sets up. */
 class EnvScriptTest {
     private static final Path SCRIPTS = Path.of("../scripts").toAbsolutePath().normalize();
 

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What {@code events} tells of two looks that differ. */
+/** Tests the events that {@code events} reports when the cluster changes between polls. */
 class EventsTest {
     private static final String API = "GET /pd/api/v1/";
 
@@ -30,7 +30,7 @@ class EventsTest {
                 + ".5 +0100 CET m=+1.5, duration:356ms)\"]";
     }
 
-    /** A cluster in which nothing happens. */
+    /** Returns a mock cluster whose state never changes. */
     private static PdServer quiet() {
         return PdServer.start()
                 .on(API + "health", 200, "[]")
@@ -56,13 +56,13 @@ class EventsTest {
             assertEquals(0, cli.exit(), cli.err());
             String[] lines = cli.out().split("\n");
             assertEquals(4, lines.length, cli.out());
-            assertTrue(lines[1].endsWith("Z,pd2 leads PD now"), cli.out());
+            assertTrue(lines[1].endsWith("Z,pd2 is now the PD leader"), cli.out());
             assertTrue(lines[2].endsWith("Z,store 4 is Disconnected"), cli.out());
-            assertTrue(lines[3].endsWith("Z,region 5: merge {x} began"), cli.out());
+            assertTrue(lines[3].endsWith("Z,region 5: merge {x} started"), cli.out());
         }
     }
 
-    /** Most operators of a quick cluster begin and end between two looks. */
+    /** On a fast cluster, most operators start and finish between two polls. */
     @Test
     void tellsWhatBeganAndEndedBetweenTwoLooks() {
         try (PdServer pd = quiet()) {
@@ -93,19 +93,19 @@ class EventsTest {
                     new Thread(
                             () -> Main.run(words, in, out, new ByteArrayOutputStream(), Map.of()));
             follows.start();
-            // It asks for what is over once it has told how things stand.
+            // The command requests the operator records after it has printed the initial state.
             pd.awaitRequest(RECORDS);
             follows.interrupt();
 
             String text = out.toString(StandardCharsets.UTF_8);
-            assertTrue(text.contains("Z\tpd1 leads PD\n"), text);
+            assertTrue(text.contains("Z\tpd1 is the PD leader\n"), text);
             assertTrue(text.contains("Z\tmembers: 3 healthy\n"), text);
             assertTrue(text.contains("Z\tstores: 1 Up; regions: 1\n"), text);
-            assertTrue(text.contains("Z\tregion 5: merge {x} is under way\n"), text);
+            assertTrue(text.contains("Z\tregion 5: merge {x} is running\n"), text);
         }
     }
 
-    /** A busy PD takes its time for each of the many answers that the rest needs. */
+    /** The first line must not wait for the full snapshot, which is slow on a busy PD. */
     @Test
     void theFirstLineNeedsOneAnswerOnly() throws Exception {
         try (PdServer pd = quiet()) {
@@ -118,7 +118,7 @@ class EventsTest {
             pd.awaitRequest(API + "stores");
 
             String text = out.toString(StandardCharsets.UTF_8);
-            assertTrue(text.endsWith("Z\tpd1 leads PD\n"), text);
+            assertTrue(text.endsWith("Z\tpd1 is the PD leader\n"), text);
         }
     }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 import org.pdtoolkit.ctl.cli.Words;
 
 /**
- * Commands that fail: each says so with its exit code and on standard error, with a next step, and
- * leaves standard output empty. The answers are those of PD.
+ * Checks that each failing command sets its exit code, prints an error and a hint to standard
+ * error, and leaves standard output empty. The error responses are PD's.
  */
 class FailingCallsTest {
-    /** What a cluster that runs answers to questions that come before the refused request. */
+    /** The responses to the read requests that precede the rejected request. */
     private static final Map<String, String> BEFORE =
             Map.of(
                     "GET /pd/api/v1/members", Bodies.members("pd1"),
@@ -30,8 +30,10 @@ class FailingCallsTest {
     }
 
     /**
-     * @param call the request that PD refuses; {@code null} when nothing may be sent
-     * @param says PD's words, or those of pdctl when nothing is sent
+     * Runs one failing command.
+     *
+     * @param call the request that PD rejects; {@code null} if no request may be sent
+     * @param says the expected error: PD's, or pdctl's if no request is sent
      */
     @ParameterizedTest
     @CsvFileSource(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One answer in every format, and what jq makes of it. */
+/** Tests the output formats and {@code --jq}. */
 class FormatsTest {
     private static final String REGIONS =
             """
@@ -120,7 +120,9 @@ class FormatsTest {
         Cli cli = Cli.run("-u", pd.url(), "region", "--jq", ".count.x");
 
         assertEquals(1, cli.exit());
-        assertTrue(cli.err().startsWith("pdctl: jq cannot do that with this answer"), cli.err());
+        assertTrue(
+                cli.err().startsWith("pdctl: the jq expression failed on this response"),
+                cli.err());
     }
 
     @Test

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Replays recorded sessions of pd-ctl against PD: same words in, same bytes out. */
+/**
+ * Replays recorded pd-ctl sessions and checks that pdctl prints the same bytes for the same
+ * arguments.
+ */
 class GoldenTest {
     static Stream<Recording> recordings() throws IOException {
         try (InputStream in = GoldenTest.class.getResourceAsStream("/golden/pd-ctl.jsonl")) {
@@ -24,7 +27,7 @@ class GoldenTest {
         }
     }
 
-    /** One line of the file. */
+    /** One recorded command: a line of {@code pd-ctl.jsonl}. */
     record Recording(Object tree) {
         Recording(String line) {
             this(Json.parse(line));
@@ -77,7 +80,7 @@ class GoldenTest {
     private static String address(String word, PdServer pd) {
         String nobody = PdServer.nobody();
         String result = word;
-        // In the recordings with two addresses the first one was down.
+        // In the recordings with two addresses, the first member was down.
         if (word.contains(",")) {
             result = result.replace("<PD3_URL>", nobody);
         }

@@ -9,25 +9,34 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes a gRPC call and answers with the frames of HTTP/2 that a test wrote out by hand. */
+/** A mock gRPC server that responds to one call with scripted HTTP/2 frames. */
 final class GrpcFrames {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     static final int DATA = 0;
     static final int HEADERS = 1;
+    static final int RST_STREAM = 3;
     static final int SETTINGS = 4;
     static final int PING = 6;
     static final int GO_AWAY = 7;
+    static final int CONTINUATION = 9;
 
-    /** No keyspace; own GC no; both points 100 and 90; barriers b at 120 and, expired, a at 110. */
+    /** The trailers of a successful call as grpc-go encodes them: grpc-status 0, no message. */
+    static final String OK_TRAILERS = "40889acac8b21234da8f013040899acac8b5254207317f00";
+
+    /**
+     * A GCState for the null keyspace without keyspace-level GC: txn safe point 100, GC safe point
+     * 90, barrier b at 120, and expired barrier a at 110.
+     */
     static final String STATE =
             "0a0608ffffffff0f 1864 205a 2a07 0a0162 1078 1805 2a05 0a0161 106e".replace(" ", "");
 
     private GrpcFrames() {}
 
-    /** Takes one call and gives these frames: type, flags, and the body in hex. */
+    /** Accepts one call and sends the frames, each given as type, flags and hex payload. */
     static CompletableFuture<byte[]> answer(ServerSocket server, Object[]... frames) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -69,6 +78,17 @@ final class GrpcFrames {
         return "00" + String.format("%08x", hex.length() / 2) + hex;
     }
 
+    /** Encodes a short header as an HPACK literal that is added to the dynamic table. */
+    static String header(String name, String value) {
+        return "40" + string(name) + string(value);
+    }
+
+    /** Encodes a short HPACK string without Huffman coding. */
+    static String string(String text) {
+        return String.format("%02x", text.length())
+                + HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
     static String field(int number, String hex) {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         head.write(number << 3 | 2);
@@ -76,7 +96,7 @@ final class GrpcFrames {
         return HexFormat.of().formatHex(head.toByteArray()) + hex;
     }
 
-    /** The members of a PD whose leader this is. */
+    /** Returns a member list whose leader is the given server. */
     static String ledBy(ServerSocket server) {
         return Bodies.members("pd1")
                 .replace("127.0.0.1:2379", "127.0.0.1:" + server.getLocalPort());

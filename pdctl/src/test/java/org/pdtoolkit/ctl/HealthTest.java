@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * What the health of the members means for the exit code, and how long a read looks for a leader.
- */
+/** Tests the exit codes of {@code health}, how reads wait for a leader, and {@code ping}. */
 class HealthTest {
     private static final String HEALTH = "GET /pd/api/v1/health";
 
@@ -27,9 +25,9 @@ class HealthTest {
                     true,true,true    | --strict | 0    |
                     true,false,true   |          | 0    |
                     true,false,true   | --strict | 9    | 1 of 3 members are not healthy: pd2
-                    true,false,false  |          | 6    | pd2, pd3; the others are no majority
-                    true,false        |          | 6    | no majority
-                    false             | --strict | 6    | no majority
+                    true,false,false  |          | 6    | pd2, pd3; the healthy members are not a
+                    true,false        |          | 6    | not a majority
+                    false             | --strict | 6    | not a majority
                     """)
     void theExitCodeTellsWhetherEnoughMembersAreHealthy(
             String healthy, String flag, int exit, String says) {
@@ -64,7 +62,7 @@ class HealthTest {
 
             assertEquals(0, cli.exit(), cli.err());
             assertEquals("{}\n", cli.out());
-            assertEquals("note: the cluster has no leader; waiting for one\n", cli.err());
+            assertEquals("note: the cluster has no leader; waiting for an election\n", cli.err());
         }
     }
 
@@ -83,12 +81,12 @@ class HealthTest {
     }
 
     @Test
-    void aPingIsMeasuredWhenItsCodeIsWarm() {
+    void pingSendsOneWarmUpRequest() {
         try (PdServer pd = PdServer.start().on("GET /pd/api/v1/ping", 200, "")) {
             Cli cli = Cli.run("-u", pd.url(), "ping", "-o", "json");
 
             assertEquals(0, cli.exit(), cli.err());
-            assertTrue(pd.requests().size() > 5, pd.requests()::toString);
+            assertEquals(2, pd.requests().size(), pd.requests()::toString);
         }
     }
 }

@@ -17,14 +17,16 @@ import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The help of every command is seen at one glance: on the smallest screen, with an example. */
+/** Checks that every help page fits an 80x24 screen and has an example. */
 class HelpTest {
-    /** The prompt takes the last line of 24. */
+    /** The prompt takes the last of the 24 lines. */
     private static final int ROWS = 23;
 
     private static final int COLUMNS = 80;
 
-    /** By their words; made once, for it takes longer than a help page. */
+    /**
+     * All commands by path. Built once, because building the tree is slower than rendering a page.
+     */
     private static final Map<String, CommandSpec> COMMANDS =
             HelpPage.children(CommandTree.all()).stream()
                     .flatMap(HelpTest::withThoseBelow)
@@ -93,7 +95,7 @@ class HelpTest {
         String balance = Cli.run("help", "balance").out();
         String flags = Cli.run("help", "flags").out();
 
-        assertTrue(balance.contains("  operator   Shows and gives orders"), balance);
+        assertTrue(balance.contains("  operator   Lists, adds and cancels"), balance);
         assertTrue(flags.contains("--timeout DURATION"), flags);
         assertTrue(flags.contains("--continue-on-error"), flags);
     }

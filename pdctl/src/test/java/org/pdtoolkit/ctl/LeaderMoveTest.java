@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Leadership that moves: the commands stay until it has, and say so when it has not. */
+/** Tests that leader transfer and resign wait for the new leader, and report a timeout. */
 class LeaderMoveTest {
     private static final String MEMBERS = "GET /pd/api/v1/members";
     private static final String TO_PD2 = "POST /pd/api/v1/leader/transfer/pd2";

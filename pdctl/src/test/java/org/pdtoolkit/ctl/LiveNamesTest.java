@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What completion is told about a cluster. */
+/** Tests the completion candidates that are read from the cluster. */
 class LiveNamesTest {
     @ParameterizedTest
     @CsvSource(

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual in the repository is the one that the command model makes. */
+/** Checks that the man pages in the repository match the generated ones. */
 class ManPagesTest {
     private static final Path MAN = Path.of("..", "man");
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.client.Json;
 
-/** A member that shall go: a person is asked once more, a script is not. */
+/** Tests that {@code member delete} asks for confirmation on a terminal but not in a script. */
 class MemberRemovalTest {
     private static final String MEMBERS = "GET /pd/api/v1/members";
     private static final String PD3 = "DELETE /pd/api/v1/members/name/pd3";
@@ -21,7 +21,7 @@ class MemberRemovalTest {
         pd.close();
     }
 
-    /** With a person at the terminal who types these lines. */
+    /** Runs pdctl on a terminal with the given lines as user input. */
     private Cli typing(String lines, String... words) {
         String[] all = new String[words.length + 4];
         System.arraycopy(new String[] {"-u", pd.url(), "member", "delete"}, 0, all, 0, 4);
@@ -41,7 +41,7 @@ class MemberRemovalTest {
 
         assertEquals(0, cli.exit(), cli.err());
         assertTrue(
-                cli.err().contains("pd3, the leader, will leave the cluster for ever; 2 of 3"),
+                cli.err().contains("pd3, the leader, will be removed permanently; 2 of 3"),
                 cli.err());
         assertEquals(1, removals());
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Formats, terminals and streams. */
+/** Tests output formats, terminal detection and stream errors. */
 class OutputTest {
     private final PdServer pd = PdServer.start();
 
@@ -29,10 +29,10 @@ class OutputTest {
         assertEquals(Bodies.members("pd2") + "\n", Cli.run("-u", pd.url(), "member").out());
         assertEquals(
                 """
-                NAME  ROLE    PRIO  ID (HEX)          CLIENT URLS            VERSION
-                pd1   member  0     f7322a05675f4b80  http://127.0.0.1:2379  v8.5.0
-                pd2   leader  0     f7322a05675f4b81  http://127.0.0.1:2389  v8.5.0
-                pd3   member  0     f7322a05675f4b82  http://127.0.0.1:2399  v8.5.0
+                NAME  ROLE      PRIO  ID (HEX)          CLIENT URLS            VERSION
+                pd1   follower  0     f7322a05675f4b80  http://127.0.0.1:2379  v8.5.0
+                pd2   leader    0     f7322a05675f4b81  http://127.0.0.1:2389  v8.5.0
+                pd3   follower  0     f7322a05675f4b82  http://127.0.0.1:2399  v8.5.0
                 """,
                 Cli.onTerminal(80, "-u", pd.url(), "member").out());
     }
@@ -94,7 +94,12 @@ class OutputTest {
         Cli cli = Cli.run(line.split(" "));
 
         assertEquals(1, cli.exit());
-        assertTrue(cli.err().startsWith("pdctl: the change was made, but: jq"), cli.err());
+        assertTrue(
+                cli.err()
+                        .startsWith(
+                                "pdctl: the change was applied, but printing the result"
+                                        + " failed: the jq"),
+                cli.err());
     }
 
     @Test
@@ -107,7 +112,7 @@ class OutputTest {
         assertTrue(raw.contains("\\u001b]0;owned\\u0007\\u009b31m\\u202e"), raw);
         String err = Cli.run("-u", pd.url(), "member", "leader", "show").err();
         assertFalse(err.contains("\u001b") || err.contains("\u009b"), err);
-        // A pipe gets the bytes as they came.
+        // Output to a pipe is not escaped.
         assertTrue(Cli.run("-u", pd.url(), "health").out().contains(evil));
     }
 

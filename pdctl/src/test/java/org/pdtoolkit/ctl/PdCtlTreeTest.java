@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.command.CommandTree;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Whatever pd-ctl understands, pdctl understands: each command with its flags. */
+/** Checks that pdctl accepts every command and flag of pd-ctl. */
 class PdCtlTreeTest {
     private static final CommandSpec TREE = CommandTree.all();
 

@@ -25,13 +25,15 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
-/** An HTTP server on loopback that gives the recorded answers of a PD. */
+/** A mock PD: an HTTP server on loopback that returns scripted responses. */
 public final class PdServer implements AutoCloseable {
     private static final Random PORTS = new Random();
 
     private static final CountDownLatch OPEN = new CountDownLatch(0);
 
-    /** What to answer, once the gate is open; a negative status closes the connection. */
+    /**
+     * A response that is sent once the gate opens. A negative status closes the connection instead.
+     */
     private record Reply(CountDownLatch gate, int status, String body) {}
 
     private final HttpServer server;
@@ -78,7 +80,7 @@ public final class PdServer implements AutoCloseable {
         }
     }
 
-    /** Below the range the system takes for outgoing connections. */
+    /** Binds to a free port below the ephemeral port range. */
     private static void bind(HttpServer server) throws IOException {
         for (int attempt = 0; ; attempt++) {
             try {
@@ -96,7 +98,7 @@ public final class PdServer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /** An address where nothing listens. */
+    /** Returns a loopback URL on which nothing listens. */
     public static String nobody() {
         for (int attempt = 0; attempt < 50; attempt++) {
             int port = 20_000 + PORTS.nextInt(11_000);
@@ -104,30 +106,33 @@ public final class PdServer implements AutoCloseable {
                 probe.bind(loopback(port));
                 return "http://127.0.0.1:" + port;
             } catch (IOException e) {
-                // Taken; try another one.
+                // The port is in use; try another.
             }
         }
         throw new IllegalStateException("no free port");
     }
 
-    /** Answers a call; several answers are given in turn and the last one for ever. */
+    /**
+     * Adds a response for a request. Several responses are returned in order, and the last one
+     * repeats.
+     */
     public PdServer on(String methodAndPath, int status, String body) {
         return on(methodAndPath, OPEN, status, body);
     }
 
-    /** Answers a call when the gate is open. */
+    /** Adds a response that is held back until the gate opens. */
     public PdServer on(String methodAndPath, CountDownLatch gate, int status, String body) {
         replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>())
                 .add(new Reply(gate, status, body));
         return this;
     }
 
-    /** Takes the request and closes the connection. */
+    /** Makes the server close the connection after it receives this request. */
     PdServer breakOff(String methodAndPath) {
         return on(methodAndPath, -1, "");
     }
 
-    /** Takes the request and never answers. */
+    /** Makes the server accept this request and never respond. */
     public PdServer stall(String methodAndPath) {
         return on(methodAndPath, closed, -1, "");
     }
@@ -140,7 +145,7 @@ public final class PdServer implements AutoCloseable {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Method, path and body of each request so far. */
+    /** Returns the method, path and body of each request received so far. */
     public List<String> requests() {
         synchronized (requests) {
             return List.copyOf(requests);
@@ -181,7 +186,7 @@ public final class PdServer implements AutoCloseable {
         }
     }
 
-    /** Waits until this call came in. */
+    /** Waits until the server has received this request. */
     public void awaitRequest(String methodAndPath) throws InterruptedException {
         synchronized (requests) {
             while (requests.stream().noneMatch(r -> r.startsWith(methodAndPath))) {

@@ -10,7 +10,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests of unusual kinds keep the promises of all others. */
+/**
+ * Checks that unusual requests, such as PATCH or a GET with a body, follow the same retry and
+ * timeout rules as the others.
+ */
 class RareCallsTest {
     private static final String PATCH = "PATCH /pd/api/v2/keyspaces/a/config";
     private static final String HISTORY = "GET /pd/api/v1/hotspot/regions/history";
@@ -54,7 +57,7 @@ class RareCallsTest {
         Cli cli = change(pd.url(), "--timeout", "1s");
 
         assertEquals(5, cli.exit(), cli.err());
-        assertTrue(cli.err().contains("did not answer within the time limit"), cli.err());
+        assertTrue(cli.err().contains("timed out"), cli.err());
     }
 
     @Test

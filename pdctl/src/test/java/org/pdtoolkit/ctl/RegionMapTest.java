@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** The key space as a picture, on screens of any kind. */
+/** Tests {@code region map} on screens of different sizes and colour support. */
 class RegionMapTest {
     private static final int MANY = 100_000;
 
-    /** Of eight digits, as all behind it. */
+    /** All keys from this one on have eight hex digits. */
     private static final int FIRST_KEY = 0x10000000;
 
     private final PdServer pd = PdServer.start();
@@ -58,7 +58,7 @@ class RegionMapTest {
     void storesHaveALineEach() {
         assertEquals(
                 """
-                4 regions, 250 MiB, which store leads them
+                4 regions, 250 MiB; leaders by store
                 store 1       ████    ████     2
                               ████    ████
                               ████    ████
@@ -66,7 +66,7 @@ class RegionMapTest {
                                   ████    ████
                                   ████    ████
                               |(start)
-                0  ░▒▓█ 100 % of the leaders of a slice
+                0  ░▒▓█ 100% of the leaders in a slice
                 """,
                 withoutEnds(Cli.onTerminal(41, "-u", pd.url(), "region", "map").out()));
     }
@@ -79,12 +79,12 @@ class RegionMapTest {
     void sizesAndHeatGoFromTheFirstKeyToTheLast() {
         assertEquals(
                 """
-                4 regions, 250 MiB; a cell is a region
+                4 regions, 250 MiB; each cell is one region
                 (start)       ▒▒▒▒▒▒▒▒
                 b             ████████
                 c             ████████
                 t45_r7
-                0  ░▒▓█ 100 MiB  mean size of a region
+                0  ░▒▓█ 100 MiB  mean region size
                 """,
                 withoutEnds(
                         Cli.onTerminal(22, "-u", pd.url(), "region", "map", "--by", "size").out()));
@@ -125,7 +125,7 @@ class RegionMapTest {
             body.append(region(key, 1 + i % 2, i % 96, i % 7));
         }
         try (PdServer large = PdServer.start().on("GET /pd/api/v1/regions", 200, body + "]}")) {
-            // A busy machine may take longer for so many than the usual limit.
+            // Raise the timeout, because so many regions can take long on a busy machine.
             String words = "--timeout 5m region map --by " + by + " -u " + large.url();
             Cli cli = Cli.onTerminal(columns, words.split(" "));
             String out = cli.out();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Placement rules on their way to a file and back. */
+/** Tests loading placement rules into files and saving them back to PD. */
 class RuleFilesTest {
     private static final String CONFIG = "/pd/api/v1/config/";
     private static final String RULES = "config placement-rules ";
@@ -109,12 +109,12 @@ class RuleFilesTest {
             textBlock =
                     """
                     LINE                 | FILE        | SAYS
-                    save --in            | {not json   | is not JSON: Unexpected character
+                    save --in            | {not json   | is not valid JSON: Unexpected character
                     save --in            | {}          | is not a list of rules
                     save --in            | [1]         | an entry that is not a rule: 1
                     save --in            | [{"count":"x"}] | an entry that is not a rule
                     rule-bundle set --in | [1]         | it has no group_id
-                    rule-bundle save --in | nothing    | is not JSON
+                    rule-bundle save --in | nothing    | is not valid JSON
                     """)
     void aWrongFileIsRefusedBeforeAnythingIsSent(String line, String text, String says)
             throws IOException {

@@ -22,8 +22,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * The published schema fits what the commands print, and nothing that it once promised goes away. A
- * new field is added to the list of promises with {@code -Dschema.rewrite=true}.
+ * Checks that the output matches the published schema, and that no published field is removed. Run
+ * with {@code -Dschema.rewrite=true} to add new fields to {@code promises.txt}.
  */
 class SchemaTest {
     private static final String API = "GET /pd/api/v1/";
@@ -56,7 +56,7 @@ class SchemaTest {
                 .on(API + "regions/key?key=&limit=8192", 200, cutRow())
                 .on("POST /pd/api/v1/operators", 500, "\"region 7 is hot\"");
         Map<String, String> lines = new LinkedHashMap<>();
-        // The second look of the first one sees another leader.
+        // The mock reports a new leader at the second poll, which makes events print a change.
         for (String own : List.of("events", "doctor", "ping", "region map", "version", "context")) {
             lines.put(own, own);
         }
@@ -83,7 +83,7 @@ class SchemaTest {
         assertEquals(List.of(), wrong, text + cli.err());
     }
 
-    /** A region that ends within a row, and the one behind it. */
+    /** Returns a region whose end key is invalid for TiFlash, and the next region. */
     private static String cutRow() {
         return "{\"regions\":[{\"id\":7,\"end_key\":\""
                 + TableKeysTest.CUT
@@ -113,13 +113,16 @@ class SchemaTest {
                     server,
                     new Object[] {GrpcFrames.HEADERS, 4, "88"},
                     new Object[] {GrpcFrames.DATA, 0, answer},
-                    new Object[] {GrpcFrames.HEADERS, 5, "88"});
+                    new Object[] {GrpcFrames.HEADERS, 5, GrpcFrames.OK_TRAILERS});
 
             assertFits(name, name + (one ? " 7" : ""));
         }
     }
 
-    /** The part of JSON Schema that ours uses; a keyword that it does not know is a failure. */
+    /**
+     * Validates against the subset of JSON Schema that pdctl uses. An unknown keyword fails the
+     * test.
+     */
     private static void check(String at, Object schema, Object value, List<String> wrong) {
         ((Map<?, ?>) schema)
                 .forEach(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines from a pipe or a file. */
+/** Tests scripts that are read from a pipe or a file. */
 class ScriptTest {
     @Test
     void linesRunInOrderWithCommentsAndQuotes() {
@@ -31,7 +31,7 @@ class ScriptTest {
         Cli cli = Cli.script("tso 1\n\ntso x\ntso 2\n");
 
         assertEquals(2, cli.exit());
-        assertTrue(cli.err().startsWith("pdctl: line 3: 'x' is not a timestamp"), cli.err());
+        assertTrue(cli.err().startsWith("pdctl: line 3: 'x' is not a valid timestamp"), cli.err());
         assertEquals(1, cli.out().split("system:").length - 1);
     }
 
@@ -100,13 +100,14 @@ class ScriptTest {
         Cli cli = Cli.script("-f other\n");
 
         assertEquals(2, cli.exit());
-        assertTrue(cli.err().contains("belongs to the command line"), cli.err());
+        assertTrue(cli.err().contains("is only valid when starting pdctl"), cli.err());
         assertEquals(2, Cli.script("-o json\n").exit());
     }
 
     @Test
     void linesRunBeforeTheInputEnds() {
-        // Fails the test when a third line is asked for: the second one must have ended the script.
+        // This stream fails the test if a third line is read, because the second must end the
+        // script.
         InputStream in =
                 new InputStream() {
                     private final byte[] bytes = "tso 1\ntso x\n".getBytes();
@@ -161,7 +162,7 @@ class ScriptTest {
         Cli cli = Cli.run("source", file.toString());
 
         assertEquals(2, cli.exit());
-        assertTrue(cli.err().contains("does one of them run itself?"), cli.err());
+        assertTrue(cli.err().contains("check whether a file sources itself"), cli.err());
     }
 
     @Test

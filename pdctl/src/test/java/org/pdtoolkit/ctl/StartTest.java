@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process itself: what it loads, and streams that only a process can have. */
+/** Runs pdctl as a separate process to test class loading and real standard streams. */
 class StartTest {
     @TempDir Path directory;
 
-    /** A pdctl of its own, its output in files. */
+    /** Runs pdctl in a new JVM, with its output redirected to files. */
     private Cli process(ProcessBuilder.Redirect in, List<String> jvm, String... words)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
@@ -70,6 +70,7 @@ class StartTest {
                             "org.jline.",
                             "com.fasterxml.",
                             "picocli.",
+                            "org.apache.hc.",
                             "java.net.HttpURLConnection",
                             "java.net.http.",
                             "org.pdtoolkit.ctl.shell.",
@@ -82,7 +83,7 @@ class StartTest {
 
     @Test
     void aPipeThatNobodyClosesDoesNotHoldUpACommand() throws Exception {
-        // PIPE: this test holds the other end and never writes to it or closes it.
+        // This test holds the other end of the pipe and never writes to it or closes it.
         Cli cli = process(ProcessBuilder.Redirect.PIPE, List.of(), "tso", "1");
 
         assertEquals(0, cli.exit(), cli.err());
@@ -97,7 +98,8 @@ class StartTest {
 
     @Test
     void aClosedInputIsNoScript() throws Exception {
-        // The JVM's own files get the number of a closed stream; pdctl must not run them.
+        // The JVM reuses a closed descriptor for its own files, which pdctl must not run as a
+        // script.
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String[] shell = {
             "sh",

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Keys that pdctl takes apart or puts together itself. */
+/** Tests the commands that encode or decode keyspace and table keys. */
 class TableKeysTest {
-    /** A row of table 713131 whose handle has a ninth byte, 01. */
+    /** A row key of table 713131 whose handle has a ninth byte, 01. */
     static final String CUT = "7480000000000AE1FFAB5F72F800000000FF052EEA0100000000FB";
 
     private static final String PAGE = "GET /pd/api/v1/regions/key?key=&limit=8192";
@@ -48,7 +48,7 @@ class TableKeysTest {
     void aTableInAKeyspaceIsLookedUpByItsKeys() {
         Cli.run("-u", pd.url(), "region", "keyspace", "id", "1", "table-id", "100", "5");
 
-        // x, the keyspace, t and the table, in groups of eight bytes.
+        // The key is "x", the keyspace id, "t" and the table id, in memcomparable encoding.
         assertEquals(
                 List.of(
                         "GET /pd/api/v1/regions/key"

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** TLS with PEM files, and what is said when they are not what they should be. */
+/** Tests TLS with PEM files, and the errors for invalid files. */
 @Tag("slow")
 class TlsTest {
     private static final char[] PASSWORD = "changeit".toCharArray();
@@ -67,7 +67,7 @@ class TlsTest {
         serverContext.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
     }
 
-    /** As openssl wrote keys for long; behind the head of PKCS #8 is the older form. */
+    /** Writes PKCS #1 and SEC 1 keys, as older openssl did, by stripping the PKCS #8 header. */
     private static void writeOlderForms(byte[] rsa, byte[] ec) throws IOException {
         writeKey("pkcs1.key", "RSA PRIVATE KEY", Arrays.copyOfRange(rsa, 26, rsa.length));
         byte[] sec1 = new byte[39];
@@ -153,7 +153,7 @@ class TlsTest {
         try (PdServer pd = PdServer.startTls(serverContext, false)) {
             Cli cli = health(pd);
             assertEquals(4, cli.exit(), cli.err());
-            assertTrue(cli.err().contains("not signed by a trusted authority"), cli.err());
+            assertTrue(cli.err().contains("not signed by a trusted CA"), cli.err());
             assertTrue(cli.err().contains("hint: pass the cluster's CA with --cacert"), cli.err());
         }
     }
@@ -187,7 +187,7 @@ class TlsTest {
         }
     }
 
-    /** The server here trusts no RSA client, so its refusal shows that the key was taken. */
+    /** The server trusts no RSA client, so a handshake rejection proves that the key was loaded. */
     @Test
     void anRsaKeyOfTheOlderFormIsTaken() {
         try (PdServer pd = PdServer.startTls(serverContext, false)) {
@@ -207,9 +207,10 @@ class TlsTest {
             String url = pd.url().replace("http:", "https:");
             Cli cli = Cli.run("-u", url, "--timeout", "5s", "health");
             assertEquals(4, cli.exit(), cli.err());
-            assertTrue(cli.err().contains("failed in TLS"), cli.err());
-            // It may answer the greeting in plain text, or just hang up: both are told.
-            assertTrue(cli.err().contains("speak TLS"), cli.err());
+            assertTrue(cli.err().contains("failed the TLS handshake"), cli.err());
+            // The server may respond in plain text or close the connection. Both errors must
+            // mention TLS.
+            assertTrue(cli.err().matches("(?s).*(does not use|server uses) TLS.*"), cli.err());
         }
     }
 
@@ -221,19 +222,19 @@ class TlsTest {
                     """
                     CACERT     | CERT       | KEY         | EXIT | SAYS
                     nosuch.crt |            |             | 4    | --cacert
-                    client.key |            |             | 4    | holds no certificate
+                    client.key |            |             | 4    | contains no certificate
                     server.crt | client.crt |             | 2    | --cert is given without --key
                     server.crt |            | client.key  | 2    | --key is given without --cert
                     server.crt | nosuch.crt | client.key  | 4    | does not exist
                     server.crt | client.crt | nosuch.key  | 4    | does not exist
                     server.crt | client.crt | .           | 4    | cannot be read
-                    server.crt | client.crt | wrong.key   | 4    | no private key that can be read
-                    server.crt | client.crt | other.key   | 4    | pass the key that belongs to
-                    server.crt | client.crt | pkcs1.key   | 4    | does not belong to
+                    server.crt | client.crt | wrong.key   | 4    | no readable private key
+                    server.crt | client.crt | other.key   | 4    | pass the private key of
+                    server.crt | client.crt | pkcs1.key   | 4    | does not match
                     server.crt | client.crt | secret.key  | 4    | is encrypted
-                    server.crt | client.crt | garbage.key | 4    | no private key that can be read
-                    server.crt | client.crt | cert.key    | 4    | no private key that can be read
-                    server.crt | client.crt | rsa.key     | 4    | pass the key that belongs to
+                    server.crt | client.crt | garbage.key | 4    | no readable private key
+                    server.crt | client.crt | cert.key    | 4    | no readable private key
+                    server.crt | client.crt | rsa.key     | 4    | pass the private key of
                     server.crt | client.crt | open.key    | 8    | chmod 600
                     """)
     void aWrongFileIsNamedWithWhatWasExpected(
@@ -273,7 +274,8 @@ class TlsTest {
             Cli cli = Cli.run("-u", pd.url(), "--cacert", ca, "doctor", "-o", "tsv");
 
             assertTrue(
-                    cli.out().contains("certificates\twarning\tthat of pd1 ends on "), cli.out());
+                    cli.out().contains("certificates\twarning\tthe certificate of pd1 expires on "),
+                    cli.out());
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The page of {@code top}. */
+/** Tests the screen of {@code top}. */
 class TopTest {
     private static final String API = "GET /pd/api/v1/";
 
@@ -77,8 +77,8 @@ class TopTest {
         assertFalse(out.contains("TSO unknown") || out.contains("TSO 0/s"), out);
         assertTrue(out.contains("  1,234,567 regions  "), out);
         assertTrue(out.contains("\npd1           healthy    leader "), out);
-        assertTrue(out.contains("\npd\\u001b[5m2  healthy    member "), out);
-        // What is ill comes first, so that a small screen shows it.
+        assertTrue(out.contains("\npd\\u001b[5m2  healthy    follower "), out);
+        // Stores that are not Up come first, so that a small screen shows them.
         assertTrue(out.contains("READ/s\n29    Down "), out);
         assertTrue(out.contains(" 75%  2.0 KiB"), out);
         assertTrue(out.contains("77            4          write    1.0 MiB/s\n"), out);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The time inside a timestamp, anywhere on earth. */
+/** Tests decoding a TSO in different time zones. */
 class TsoTest {
     @ParameterizedTest
     @CsvSource(
@@ -33,6 +33,6 @@ class TsoTest {
         Cli cli = Cli.run("tso", "1", "--zone", "Mars/Olympus");
 
         assertEquals(2, cli.exit());
-        assertTrue(cli.err().contains("'Mars/Olympus' is not a time zone"), cli.err());
+        assertTrue(cli.err().contains("'Mars/Olympus' is not a known time zone"), cli.err());
     }
 }

@@ -11,14 +11,14 @@ import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A command with one slip of the fingers: the word that was meant is suggested. */
+/** Checks that a command with one typo gets the intended command as a suggestion. */
 class TypoTest {
     private static final double RIGHT_LEAST = 0.9;
 
-    /** Below that hardly anything is left of a word. */
+    /** Shorter words are too ambiguous after a typo. */
     private static final int LETTERS_LEAST = 4;
 
-    /** Where an argument may stand, a slip may be taken for one, and PD be asked. */
+    /** A typo may be parsed as an argument and cause a request, so a server is needed. */
     private final PdServer pd = PdServer.start();
 
     private final List<String> wrong = new ArrayList<>();

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** What a wrong command line gets: exit 2, an empty stdout, and words that help. */
+/**
+ * Checks that an invalid command line exits with 2, prints a helpful error and leaves standard
+ * output empty.
+ */
 class UsageTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/tables/usage.csv", useHeadersInDisplayName = true, delimiter = '|')

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Scripts that go on when the cluster is ready for it. */
+/** Tests the {@code wait} command. */
 class WaitTest {
     private final PdServer pd = PdServer.start();
 
@@ -38,7 +38,7 @@ class WaitTest {
         Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--limit", "10ms");
 
         assertEquals(5, cli.exit(), cli.err());
-        assertTrue(cli.err().contains("the time is over: 2 operators are under way"), cli.err());
+        assertTrue(cli.err().contains("timed out: 2 operators are running"), cli.err());
     }
 
     @Test

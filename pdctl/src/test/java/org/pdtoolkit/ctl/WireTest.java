@@ -12,9 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every way in which a server may put an answer on the wire, and in which it may fail to. */
+/** Tests the HTTP client with each kind of response framing and with malformed responses. */
 class WireTest {
-    /** Answers one request with these bytes and closes, a few bytes at a time. */
+    /**
+     * Runs pdctl against a server that sends the response a few bytes at a time and then closes.
+     */
     private static Cli ask(String answer, int bytesAtOnce, int pauseMillis, String... more)
             throws IOException, InterruptedException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -40,7 +42,7 @@ class WireTest {
                 Thread.sleep(pauseMillis);
             }
         } catch (IOException | InterruptedException e) {
-            // The client had enough.
+            // The client closed the connection.
         }
     }
 
@@ -71,12 +73,12 @@ class WireTest {
             textBlock =
                     """
                     ANSWER                                               | SAYS
-                    HTTP/1.1 200 OK/Content-Length: 9//[ ]               | is not whole
-                    HTTP/1.1 200 OK/Transfer-Encoding: chunked//9/[ ]    | is not whole
-                    HTTP/1.1 200 OK/Transfer-Encoding: chunked//3/[ ]/   | is not whole
+                    HTTP/1.1 200 OK/Content-Length: 9//[ ]               | is truncated
+                    HTTP/1.1 200 OK/Transfer-Encoding: chunked//9/[ ]    | is truncated
+                    HTTP/1.1 200 OK/Transfer-Encoding: chunked//3/[ ]/   | is truncated
                     HTTP/1.1 200 OK/Transfer-Encoding: chunked//x/[ ]/   | is not HTTP
                     HTTP/1.1 200 OK/Content-Length: -1//[ ]              | is not HTTP
-                    HTTP/1.1 200 OK/Content-Le                           | is not whole
+                    HTTP/1.1 200 OK/Content-Le                           | is truncated
                     SSH-2.0-OpenSSH_9.2/                                 | is not HTTP
                     """)
     void whatIsNoWholeAnswerIsNotTakenForOne(String answer, String says) throws Exception {

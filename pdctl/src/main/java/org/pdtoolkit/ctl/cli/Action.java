@@ -1,6 +1,9 @@
 package org.pdtoolkit.ctl.cli;
 
-/** What a command does; failures are thrown as {@link org.pdtoolkit.ctl.client.CtlException}. */
+/**
+ * The implementation of a command. Failures are thrown as {@link
+ * org.pdtoolkit.ctl.client.CtlException}.
+ */
 public interface Action {
     void run(Invocation call);
 }

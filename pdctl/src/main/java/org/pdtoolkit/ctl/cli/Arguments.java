@@ -4,15 +4,17 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
- * Arguments of a word that has further words below it. The parser would want them also when one of
- * those words follows, so they are optional to it and looked at here.
+ * Checks the required arguments of a command that also has subcommands. The parser must treat these
+ * arguments as optional, or it would demand them before a subcommand too.
  */
 public final class Arguments {
     private Arguments() {}
 
     /**
-     * @param example a command line that is right
-     * @param labels the arguments there have to be
+     * Throws a usage error if an argument is missing.
+     *
+     * @param example a valid command line, shown as the hint
+     * @param labels the names of the required arguments
      */
     public static void require(Invocation call, String example, String... labels) {
         int given = call.arguments().size();

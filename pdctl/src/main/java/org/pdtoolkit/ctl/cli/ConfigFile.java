@@ -12,8 +12,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
- * What the configuration files say: {@code config.toml} of the user, and of the machine for what is
- * missing there.
+ * The merged configuration files. The user's {@code config.toml} takes precedence over the
+ * system-wide file.
  */
 public final class ConfigFile {
     private static final Path OF_THE_MACHINE = Path.of("/etc/pdctl/config.toml");
@@ -43,7 +43,10 @@ public final class ConfigFile {
         return config;
     }
 
-    /** Where the user's own is; {@code null} without a home. */
+    /**
+     * Returns the path of the user's configuration file, or {@code null} if there is no home
+     * directory.
+     */
     public static Path ofTheUser(Console console) {
         return place(console, "XDG_CONFIG_HOME", ".config", "config.toml");
     }
@@ -66,29 +69,32 @@ public final class ConfigFile {
             if (!top && !inContext && !key.startsWith(ALIASES)) {
                 throw CtlException.usage(
                         "unknown key '" + key + "' in " + files.get(0),
-                        "'man pdctl' lists the keys under FILES");
+                        "the FILES section of 'man pdctl' lists the valid keys");
             }
         }
     }
 
-    /** A key of a context, else that of the whole file; empty when neither is there. */
+    /**
+     * Returns the value of a key in the context, falling back to the top-level key and then to an
+     * empty string.
+     */
     public String text(String context, String key) {
         String own = texts.get(CONTEXTS + context + "." + key);
         return own == null ? texts.getOrDefault(key, "") : own;
     }
 
-    /** The same for the name of a file, which may begin in the home directory. */
+    /** Like {@link #text}, but for a file name: expands a leading {@code ~/}. */
     String file(String context, String key) {
         String name = text(context, key);
         return name.startsWith("~/") ? console.env("HOME") + name.substring(1) : name;
     }
 
-    /** What the prompt says of a context. */
+    /** Returns the name and production flag of a context, which the prompt displays. */
     Context context(String name) {
         return new Context(name, text(name, "production").equals("true"));
     }
 
-    /** Names of the contexts, in order. */
+    /** Returns the context names in sorted order. */
     public List<String> contexts() {
         List<String> names = new ArrayList<>();
         for (String key : texts.keySet()) {
@@ -102,7 +108,7 @@ public final class ConfigFile {
         return names;
     }
 
-    /** Name to the words it stands for. */
+    /** Returns the aliases, mapping each name to its expansion. */
     public Map<String, String> aliases() {
         Map<String, String> aliases = new TreeMap<>();
         texts.forEach(
@@ -114,7 +120,9 @@ public final class ConfigFile {
         return aliases;
     }
 
-    /** The context that counts when no flag names one; empty for none. */
+    /**
+     * Returns the context to use when {@code --context} is not given, or an empty string for none.
+     */
     String current() {
         String told = console.env("PDCTL_CONTEXT");
         if (!told.isEmpty()) {
@@ -124,27 +132,27 @@ public final class ConfigFile {
         try {
             if (chosen != null && Files.exists(chosen)) {
                 String name = Files.readString(chosen).strip();
-                // It may have been removed from the file since.
+                // The saved context may have been removed from the configuration file.
                 return contexts().contains(name) ? name : "";
             }
         } catch (IOException e) {
-            // Then the file decides.
+            // Fall back to the context key of the configuration file.
         }
         return texts.getOrDefault("context", "");
     }
 
-    /** Remembers which context to use from now on. */
+    /** Saves the given context as the default for later runs. */
     public void choose(String name) {
         Path chosen = chosen();
         try {
             if (chosen == null) {
-                throw new IOException("there is no home directory");
+                throw new IOException("HOME is not set");
             }
             Files.createDirectories(chosen.getParent());
             Files.writeString(chosen, name + "\n");
         } catch (IOException e) {
             throw CtlException.usage(
-                    "cannot remember the context: " + e.getMessage(),
+                    "cannot save the current context: " + e.getMessage(),
                     "pass --context, or set PDCTL_CONTEXT");
         }
     }
@@ -154,19 +162,21 @@ public final class ConfigFile {
     }
 
     /**
-     * @throws CtlException when there is no such context
+     * Checks that the context exists.
+     *
+     * @throws CtlException if it does not
      */
     public void require(String context) {
         List<String> known = contexts();
         if (!known.contains(context)) {
             String nearest = Nearest.to(context, known);
             throw CtlException.usage(
-                    "there is no context '" + context + "'",
+                    "unknown context '" + context + "'",
                     !nearest.isEmpty()
                             ? "did you mean '" + nearest + "'?"
                             : known.isEmpty()
-                                    ? "make one: pdctl -u URL context add " + context
-                                    : "the contexts are " + String.join(", ", known));
+                                    ? "create it with: pdctl -u URL context add " + context
+                                    : "available contexts: " + String.join(", ", known));
         }
     }
 }

@@ -14,13 +14,18 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Reads configuration files; loaded only where there is one, for its libraries take their time. */
+/**
+ * Parses and merges configuration files. This class is only loaded if a file exists, because its
+ * libraries are slow to load.
+ */
 final class ConfigLayers {
     private ConfigLayers() {}
 
     /**
-     * @param files the first that has a key counts
-     * @return key, with dots between its parts, to text
+     * Reads the files into one flat map.
+     *
+     * @param files the files, highest precedence first
+     * @return the values by dotted key
      */
     static Map<String, String> read(List<Path> files) {
         CompositeConfiguration layers = new CompositeConfiguration();
@@ -30,7 +35,7 @@ final class ConfigLayers {
         Map<String, String> texts = new TreeMap<>();
         for (Iterator<String> keys = layers.getKeys(); keys.hasNext(); ) {
             String key = keys.next();
-            // Not getString, which would expand ${...} inside of values.
+            // Avoid getString, which would interpolate ${...} in values.
             texts.put(key, String.valueOf(layers.getProperty(key)));
         }
         return texts;
@@ -44,7 +49,7 @@ final class ConfigLayers {
             throw new CtlException(
                     ExitCode.USAGE,
                     "cannot read " + file + ": " + String.valueOf(e.getMessage()).split("\n")[0],
-                    "correct the line, or move the file away",
+                    "fix the file or remove it",
                     e);
         }
         return layer;

@@ -5,27 +5,30 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
- * Deeds that cannot be undone: on a terminal something is typed once more; a script is not asked,
- * as pd-ctl never asks.
+ * Asks the user to confirm a destructive command on a terminal. Scripts are never prompted, because
+ * pd-ctl does not prompt.
  */
 public final class Confirmation {
     private Confirmation() {}
 
     public static Node flag(Node node) {
-        return node.flag("--yes", "do not ask on a terminal");
+        return node.flag("--yes", "skip the confirmation prompt");
     }
 
     public static boolean asks(Invocation call) {
         return !call.flag("--yes") && !call.flag(GlobalOptions.DRY_RUN) && atPrompt(call.session());
     }
 
-    /** Lines of a file, and commands whose output another program takes, are a script. */
+    /**
+     * Returns whether the command is interactive: not read from a script, and with its output on a
+     * terminal.
+     */
     private static boolean atPrompt(Session session) {
         Console console = session.console();
         return session.place().isEmpty() && console.canAsk() && console.tty().out();
     }
 
-    /** Asks as {@link #require} does, unless nobody is to be asked. */
+    /** Calls {@link #require} if {@link #asks} says that confirmation is needed. */
     public static void ask(Invocation call, String warning, String expected) {
         if (asks(call)) {
             require(call, warning, expected);
@@ -33,18 +36,18 @@ public final class Confirmation {
     }
 
     /**
-     * Says what is about to happen and wants to be told so.
+     * Prints the warning and prompts the user to type the expected word.
      *
-     * @throws CtlException when the person types anything else
+     * @throws CtlException if the user types anything else
      */
     public static void require(Invocation call, String warning, String expected) {
         call.note(warning);
-        String answer = call.session().console().ask("Type " + expected + " to go on: ");
+        String answer = call.session().console().ask("Type " + expected + " to continue: ");
         if (!answer.equals(expected)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "not confirmed: nothing was changed",
-                    "type " + expected + " when asked, or pass --yes");
+                    "type " + expected + " at the prompt, or pass --yes");
         }
     }
 }

@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.cli;
 
 /**
- * Which cluster this is to its user.
+ * The named cluster that a command runs against.
  *
- * @param name empty when nobody gave it one
- * @param production whether a mistake would hurt others
+ * @param name the context name; empty if no context is in use
+ * @param production whether the cluster is marked as a production cluster
  */
 public record Context(String name, boolean production) {
-    /** A cluster that is known by its address only. */
+    /** No context: the cluster is identified only by its address. */
     public static final Context NONE = new Context("", false);
 }

@@ -8,14 +8,16 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** Writes that answer with a sentence: pd-ctl shows it behind its own word. */
+/**
+ * Prints the result of a write request. Like pd-ctl, prints "Success!" followed by PD's message.
+ */
 public final class Deeds {
     private Deeds() {}
 
     /**
-     * Posts an object and shows what PD says to it.
+     * Posts a JSON object and prints PD's response.
      *
-     * @param what the deed, an infinitive
+     * @param what the action for error messages, such as "set the label"
      */
     public static void post(Invocation call, String what, String path, Map<String, ?> body) {
         show(call, call.client().post(what, path, Json.compact(body)));
@@ -25,15 +27,15 @@ public final class Deeds {
         call.show(new Done(answer.message()));
     }
 
-    /** For the few deeds whose answer pd-ctl shows as it came. */
+    /** Prints the response body unchanged, as pd-ctl does for a few commands. */
     public static void tell(Invocation call, Answer answer) {
         call.show(said(answer.message(), answer.body() + "\n"));
     }
 
     /**
-     * A deed for which pd-ctl has words of its own.
+     * Returns the result of a write for which pd-ctl prints its own message.
      *
-     * @param raw what it prints
+     * @param raw the exact output of pd-ctl
      */
     public static View said(String message, String raw) {
         Done done = new Done(message);
@@ -55,7 +57,7 @@ public final class Deeds {
         };
     }
 
-    /** A deed that was done, with PD's words for it. */
+    /** A successful write and the message that PD returned. */
     public record Done(String said) implements View {
         @Override
         public String raw() {

@@ -4,16 +4,16 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Durations as Go writes them: {@code 1m30s}, {@code 250ms}, {@code 1.5s}. */
+/** Parses and formats durations in Go's syntax: {@code 1m30s}, {@code 250ms}, {@code 1.5s}. */
 public final class Durations {
     private static final long DAY_MILLIS = 86_400_000L;
 
     private Durations() {}
 
     /**
-     * Reads a positive duration of at most a day.
+     * Parses a positive duration of at most 24 hours.
      *
-     * @param option the flag or variable, for the message
+     * @param option the flag or variable name, for the error message
      */
     public static Duration parse(String option, String text) {
         long nanos = 0;
@@ -61,13 +61,16 @@ public final class Durations {
         return CtlException.usage(
                 "'"
                         + text
-                        + "' is not a duration for "
+                        + "' is not a valid duration for "
                         + option
-                        + "; expected a number with a unit, more than 0 and at most 24h",
+                        + "; expected a number with a unit, greater than 0 and at most 24h",
                 "for example 500ms, 30s or 1m30s");
     }
 
-    /** As Go prints it: the largest fitting unit below a second, else {@code 1m2.5s}. */
+    /**
+     * Formats like Go's {@code Duration.String}: in the largest fitting unit below one second,
+     * otherwise as {@code 1m2.5s}.
+     */
     public static String format(long nanos) {
         if (nanos < 1_000) {
             return nanos + "ns";

@@ -6,40 +6,45 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
 
-/** The flags that every command takes, and where their values come from otherwise. */
+/**
+ * Defines the global flags and resolves them against the environment and the configuration files.
+ */
 public final class GlobalOptions {
-    /** Shows what would be sent instead of changing anything. */
+    /** The flag that prints a write request instead of sending it. */
     static final String DRY_RUN = "--dry-run";
 
     public static final String HELP = "--help";
 
-    /** The command whose {@code --timeout} limits a recovery, as in pd-ctl, and not an answer. */
+    /**
+     * The command whose {@code --timeout} is the recovery timeout, as in pd-ctl, instead of the
+     * request timeout.
+     */
     public static final String RECOVERY = "remove-failed-stores";
 
     private GlobalOptions() {}
 
     public static void addTo(Node root) {
-        value(root, "ADDR[,ADDR...]", "address of PD; several are tried in order", "-u", "--pd");
+        value(root, "ADDR[,ADDR...]", "PD client URLs, tried in order", "-u", "--pd");
         root.add(
                 new Node.Flag(
                         List.of("--context"),
                         "NAME",
-                        "use a cluster that 'pdctl context' lists",
+                        "use a cluster listed by 'pdctl context'",
                         Live.CONTEXTS,
                         true));
-        value(root, "FILE", "PEM file of trusted authorities", "--cacert");
+        value(root, "FILE", "PEM file of trusted CA certificates", "--cacert");
         value(root, "FILE", "PEM file of the client certificate", "--cert");
-        value(root, "FILE", "PEM file of its private key", "--key");
-        value(root, "DURATION", "limit for one answer, default 10s", "--timeout");
+        value(root, "FILE", "PEM file of the client private key", "--key");
+        value(root, "DURATION", "timeout for each request, default 10s", "--timeout");
         root.add(
                 new Node.Flag(
                         List.of("-o", "--output"),
                         "FORMAT",
-                        "table, json, jsonl, yaml, csv, tsv or raw; raw is what pd-ctl prints",
+                        "table, json, jsonl, yaml, csv, tsv or raw (the output of pd-ctl)",
                         Format.words(),
                         true));
-        value(root, "EXPR", "what to make of the JSON, in the language of jq", "--jq");
-        value(root, null, "show what would be changed, and change nothing", DRY_RUN);
+        value(root, "EXPR", "filter the JSON output with a jq expression", "--jq");
+        value(root, null, "print the write request instead of sending it", DRY_RUN);
         value(root, null, "show the cause of an error", "--debug");
         value(root, null, "show help", "-h", HELP);
     }
@@ -48,7 +53,7 @@ public final class GlobalOptions {
         root.add(new Node.Flag(List.of(names), label, summary, null, true));
     }
 
-    /** Flag over the settings of the process (for a line of a shell or script). */
+    /** Returns the settings for one command: its flags override the settings of the session. */
     public static Settings resolve(Line line, Session session) {
         Settings base = session.settings();
         String context = line.last("--context");
@@ -65,7 +70,8 @@ public final class GlobalOptions {
         String output = line.last("--output");
         String jq = line.last("--jq");
         Connection connection = base.connection();
-        // The same object where nothing is new: comparing two costs more than the rest of this.
+        // Reuse the Connection if no flag changes it, so that Session can compare by identity. The
+        // first call of a record's equals is slow.
         if (pd != null || cacert != null || cert != null || key != null || timeout != null) {
             connection =
                     new Connection(
@@ -85,7 +91,10 @@ public final class GlobalOptions {
                 pd == null ? base.context() : Context.NONE);
     }
 
-    /** Environment over the current context, the configuration files and the defaults. */
+    /**
+     * Returns the session's settings. In order of precedence: environment, current context,
+     * configuration files, built-in defaults.
+     */
     public static Settings defaults(Console console, ConfigFile config) {
         String context = config.current();
         if (!context.isEmpty()) {
@@ -102,7 +111,10 @@ public final class GlobalOptions {
                 pd.isEmpty() ? config.context(context) : Context.NONE);
     }
 
-    /** A context that was asked for by name: it beats the environment. */
+    /**
+     * Returns the settings of an explicitly selected context, which take precedence over the
+     * environment.
+     */
     public static Settings inContext(ConfigFile config, String context) {
         return settings(
                 config.text(context, "pd"),

@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.cli;
 
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Ids as people type them: decimal, or hexadecimal behind {@code 0x}. */
+/** Parses ids given in decimal or, with the prefix {@code 0x}, in hexadecimal. */
 public final class Ids {
     private static final String HEX = "0x";
     private static final int HEX_RADIX = 16;
@@ -10,9 +10,10 @@ public final class Ids {
     private Ids() {}
 
     /**
-     * @param what names the id in messages, such as "store id"
-     * @param example a command line that is right
-     * @return the id in decimal, as PD's paths have it
+     * Converts an id to the decimal form used in PD's URLs.
+     *
+     * @param what the kind of id for error messages, such as "store id"
+     * @param example a valid command line, shown as the hint
      */
     public static String decimal(String text, String what, String example) {
         try {
@@ -27,7 +28,7 @@ public final class Ids {
             // Reported below with the text the user typed.
         }
         throw CtlException.usage(
-                "'" + text + "' is not a " + what + "; expected a number of at most 64 bits",
+                "'" + text + "' is not a valid " + what + "; expected an unsigned 64-bit integer",
                 "for example: " + example);
     }
 }

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
 
-/** One command on its way: what the user typed and where the result goes. */
+/** One execution of a command: its arguments, settings, client and output. */
 public final class Invocation {
     private final Session session;
     private final Settings settings;
@@ -38,16 +38,22 @@ public final class Invocation {
         return client(settings.connection());
     }
 
-    /** For a deed that PD may take longer for than for others, unless the user set a limit. */
+    /**
+     * Returns a client for a slow request. The timeout is raised to {@code least} unless the user
+     * passed {@code --timeout}.
+     */
     public PdClient client(Duration least) {
         Connection usual = settings.connection();
         boolean patient = option("--timeout") == null && usual.timeout().compareTo(least) < 0;
         return client(patient ? usual.within(least) : usual);
     }
 
-    /** For who wants to know how things stand: it fails at once where no member leads. */
+    /**
+     * Returns a client that fails immediately if the cluster has no leader. Used by status
+     * commands.
+     */
     public PdClient failFastClient() {
-        // One of its own, for the commands behind this one wait for a leader.
+        // Do not reuse the session's client: later commands must still wait for a leader.
         return new PdClient(settings.connection());
     }
 
@@ -61,7 +67,7 @@ public final class Invocation {
         return asked.rehearsing(rehearsed ? request -> show(new Rehearsal(request)) : null);
     }
 
-    /** The positional argument with this index; the parser made sure it is there. */
+    /** Returns the positional argument at the index. The parser has checked that it exists. */
     public String argument(int index) {
         return arguments().get(index);
     }
@@ -70,12 +76,12 @@ public final class Invocation {
         return line.arguments();
     }
 
-    /** The value of a flag; {@code null} when it was not given. */
+    /** Returns the value of a flag, or {@code null} if the flag was not given. */
     public String option(String name) {
         return line.last(name);
     }
 
-    /** All values of a flag that was given more than once. */
+    /** Returns all values of a repeatable flag. */
     public List<String> options(String name) {
         return line.flags().getOrDefault(name, List.of());
     }
@@ -85,9 +91,10 @@ public final class Invocation {
     }
 
     /**
-     * Shows a result.
+     * Prints a result.
      *
-     * @throws CtlException when that fails; it says so when something was changed all the same
+     * @throws CtlException if printing fails; the message says whether a write had already
+     *     succeeded
      */
     public void show(View view) {
         try {
@@ -99,7 +106,7 @@ public final class Invocation {
             }
             throw new CtlException(
                     e.exit(),
-                    "the change was made, but: " + e.getMessage(),
+                    "the change was applied, but printing the result failed: " + e.getMessage(),
                     e.hint(),
                     e.getCause());
         }

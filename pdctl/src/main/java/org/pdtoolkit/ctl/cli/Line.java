@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the user typed, sorted.
+ * A parsed command line.
  *
- * @param path the words of the command
- * @param action what to do; {@code null} when there are only flags
- * @param flags the values of each flag by its long name, in the order of the line
- * @param arguments the words that are neither
+ * @param path the command and subcommand names
+ * @param action the command to run; {@code null} if the line has only flags
+ * @param flags the values of each flag by long name, in command-line order
+ * @param arguments the positional arguments
  */
 public record Line(
         List<String> path, Action action, Map<String, List<String>> flags, List<String> arguments) {
@@ -18,7 +18,7 @@ public record Line(
         return flags.containsKey(flag);
     }
 
-    /** The value given last; {@code null} when absent. */
+    /** Returns the last value given for the flag, or {@code null} if the flag is absent. */
     public String last(String flag) {
         List<String> values = flags.get(flag);
         return values == null ? null : values.get(values.size() - 1);

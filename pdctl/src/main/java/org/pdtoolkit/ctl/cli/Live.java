@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.Locale;
 
 /**
- * Marks an argument whose values only the cluster knows, for completion. As a list of values it is
- * empty.
+ * Marks an argument whose completion candidates are looked up at run time, usually from the
+ * cluster. Iterating over a constant yields no values.
  */
 public enum Live implements Iterable<String> {
     MEMBERS,
@@ -16,16 +16,16 @@ public enum Live implements Iterable<String> {
     RULE_GROUPS,
     KEYSPACES,
     LABELS,
-    /** Known here, not by the cluster. */
+    /** Context names, read from the configuration file instead of the cluster. */
     CONTEXTS,
-    /** Names of files. */
+    /** Local file names. */
     FILES,
     MEMBER_IDS,
     MEMBER_URLS,
     STORE_ADDRESSES,
     STORE_LABELS,
     LABEL_VALUES,
-    /** The first of many. */
+    /** The ids of the first few regions. */
     REGIONS,
     KEYS,
     KEYSPACE_IDS,
@@ -34,12 +34,12 @@ public enum Live implements Iterable<String> {
     SERVICES,
     SAFEPOINT_SERVICES,
     VERSIONS,
-    /** Of this moment. */
+    /** A TSO for the current time. */
     TIMESTAMP,
     AN_HOUR_AGO,
     NOW;
 
-    /** As {@code NamesCommand} takes it. */
+    /** Returns the name that {@code NamesCommand} accepts for this source. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

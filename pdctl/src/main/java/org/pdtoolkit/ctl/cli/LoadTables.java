@@ -10,14 +10,17 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
-/** Pages about load, which PD sorts by what it measures, as rows for what people look for. */
+/**
+ * Converts PD's hotspot responses, which are grouped by metric, into tables with one row per region
+ * or store.
+ */
 public final class LoadTables {
     private static final List<String> REGION_HEADINGS =
             List.of("REGION", "LEADER", "STORES", "BYTES/S", "KEYS/S", "QUERIES/S", "DEGREE");
 
     private LoadTables() {}
 
-    /** One row a hot region, the hottest first; the page has it once for each of its peers. */
+    /** Returns one row per hot region, hottest first. The response lists a region once per peer. */
     public static Table hotRegions(Object page) {
         Map<String, Object> regions = new LinkedHashMap<>();
         for (String role : List.of("as_leader", "as_peer")) {
@@ -61,7 +64,7 @@ public final class LoadTables {
                 : 0;
     }
 
-    /** Of a page that has a number for each store under each of its names. */
+    /** Returns the table for a response of the form metric name, then store id, then value. */
     public static Table storesInside(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         names(page)
@@ -76,7 +79,7 @@ public final class LoadTables {
         return stores(stores, new ArrayList<>(names(page).keySet()));
     }
 
-    /** Of a page that has some named numbers for each store. */
+    /** Returns the table for a response of the form store id, then metric name, then value. */
     public static Table storesOutside(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         List<String> columns = new ArrayList<>();
@@ -101,7 +104,10 @@ public final class LoadTables {
         return names;
     }
 
-    /** Short enough for seven of them on a usual terminal: BYTES W for bytes-write-rate. */
+    /**
+     * Abbreviates a metric name so that seven columns fit on a terminal: bytes-write-rate becomes
+     * BYTES W.
+     */
     private static String heading(String name) {
         return name.replace("-rate", "")
                 .replace("-write", " w")

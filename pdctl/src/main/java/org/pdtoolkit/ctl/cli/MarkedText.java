@@ -15,11 +15,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Text as editors and PowerShell save it: UTF-8, or what the mark at the beginning says. */
+/**
+ * Reads text files that may start with a byte order mark, as written by some editors and
+ * PowerShell. The default encoding is UTF-8.
+ */
 public final class MarkedText {
     private MarkedText() {}
 
-    /** Reads no further than it must, since somebody may be typing. */
+    /**
+     * Returns a reader that does not block for more input than it needs, because the input may be
+     * interactive.
+     */
     static BufferedReader reader(InputStream in) throws IOException {
         InputStream bytes = new BufferedInputStream(in);
         Charset charset = charset(bytes);
@@ -27,9 +33,9 @@ public final class MarkedText {
     }
 
     /**
-     * All of a file.
+     * Reads a whole file.
      *
-     * @throws java.nio.charset.CharacterCodingException when it is no such text
+     * @throws java.nio.charset.CharacterCodingException if the file is not valid in its encoding
      */
     public static String read(Path file) throws IOException {
         InputStream bytes = new ByteArrayInputStream(Files.readAllBytes(file));
@@ -37,7 +43,7 @@ public final class MarkedText {
         return charset.newDecoder().decode(ByteBuffer.wrap(bytes.readAllBytes())).toString();
     }
 
-    /** Adds to a file, which need not be there. */
+    /** Appends to a file in its existing encoding, creating the file if needed. */
     public static void append(Path file, String text) throws IOException {
         Charset charset = UTF_8;
         if (Files.exists(file)) {
@@ -49,7 +55,7 @@ public final class MarkedText {
                 file, text, charset, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Reads the mark, if there is one. */
+    /** Consumes the byte order mark, if any, and returns the encoding. */
     private static Charset charset(InputStream bytes) throws IOException {
         bytes.mark(3);
         Charset charset =

@@ -3,17 +3,17 @@ package org.pdtoolkit.ctl.cli;
 import java.util.Collection;
 import java.util.Locale;
 
-/** Finds the word that somebody probably meant. */
+/** Finds the "did you mean" suggestion for a mistyped word. */
 public final class Nearest {
     private static final int SHORT_WORD = 5;
 
     private Nearest() {}
 
-    /** The closest of the known words; empty when none is close. */
+    /** Returns the closest known word, or an empty string if none is close enough. */
     public static String to(String typed, Collection<String> known) {
         String word = typed.toLowerCase(Locale.ROOT);
         String best = "";
-        // Two slips in a short word leave nothing of it.
+        // Allow only one edit in a short word; with two, almost any word would match.
         int slipsMax = word.length() < SHORT_WORD ? 1 : Math.max(2, word.length() / 3);
         int bestDistance = slipsMax + 1;
         for (String candidate : known) {
@@ -30,7 +30,7 @@ public final class Nearest {
         return best;
     }
 
-    /** Edits from one word to the other; two neighbours swapped count as one edit. */
+    /** Returns the edit distance. Swapping two adjacent characters counts as one edit. */
     static int distance(String a, String b) {
         int[] before = new int[b.length() + 1];
         int[] previous = new int[b.length() + 1];

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One word of the command tree: what it does and what may follow it. This is the only description
- * of the command there is; {@code Model} hands it to picocli.
+ * A command in the command tree, with its help, flags, arguments and subcommands. This is the only
+ * definition of a command; {@code Model} converts it for picocli.
  */
 public final class Node {
     /**
      * A flag.
      *
-     * @param label what its value is called; {@code null} when it takes none
-     * @param values known values, see {@link Live}; {@code null} for none
-     * @param inherited whether the commands below take it too
+     * @param label the placeholder for the value in help; {@code null} if the flag takes no value
+     * @param values completion candidates (see {@link Live}), or {@code null}
+     * @param inherited whether subcommands accept the flag too
      */
     public record Flag(
             List<String> names,
@@ -23,17 +23,17 @@ public final class Node {
             String summary,
             Iterable<String> values,
             boolean inherited) {
-        /** The name it has in a {@link Line}. */
+        /** Returns the long name, which is the flag's key in a {@link Line}. */
         public String name() {
             return names.get(names.size() - 1);
         }
     }
 
     /**
-     * An argument.
+     * A positional argument.
      *
-     * @param least how many words it takes at least
-     * @param most how many at most; only the last argument may take more than one
+     * @param least the minimum number of values
+     * @param most the maximum number of values; only the last argument may take more than one
      */
     public record Argument(
             String label, String summary, Iterable<String> values, int least, int most) {}
@@ -55,72 +55,72 @@ public final class Node {
         description.add(summary);
     }
 
-    /** A word that does something, and may have further words below it. */
+    /** Creates a runnable command, which may also have subcommands. */
     public static Node command(String name, String summary, Action action) {
         return new Node(name, action, summary);
     }
 
-    /** A word that only groups others. */
+    /** Creates a command that only groups subcommands. */
     public static Node group(String name, String summary) {
         return new Node(name, null, summary);
     }
 
-    /** More lines of description, one sentence or paragraph each. */
+    /** Appends paragraphs to the description. */
     public Node about(String... paragraphs) {
         description.addAll(List.of(paragraphs));
         return this;
     }
 
-    /** One command line that shows its use, as typed. */
+    /** Sets the example command lines shown in help. */
     public Node example(String... lines) {
         examples = List.of(lines);
         return this;
     }
 
-    /** A required argument. */
+    /** Adds a required argument. */
     public Node argument(String label, String description) {
         return argument(label, description, null);
     }
 
-    /** A required argument with known values; see {@link Live}. */
+    /** Adds a required argument with completion candidates; see {@link Live}. */
     public Node argument(String label, String description, Iterable<String> values) {
         arguments.add(new Argument(label, description, values, 1, 1));
         return this;
     }
 
-    /** An argument that may be left out, with known values, or none. */
+    /** Adds an optional argument; {@code values} are its completion candidates and may be null. */
     public Node optional(String label, String description, Iterable<String> values) {
         arguments.add(new Argument(label, description, values, 0, 1));
         return this;
     }
 
-    /** Any number of further words, behind the arguments so far. */
+    /** Adds a final argument that takes any number of values. */
     public Node words(String label, String description) {
         arguments.add(new Argument(label, description, null, 0, Integer.MAX_VALUE));
         return this;
     }
 
-    /** A flag without a value. */
+    /** Adds a flag that takes no value. */
     public Node flag(String name, String description) {
         return add(new Flag(List.of(name), null, description, null, false));
     }
 
-    /** The same with a short name too. */
+    /** Adds a flag that takes no value and also has a short name. */
     public Node flag(String shortName, String name, String description) {
         return add(new Flag(List.of(shortName, name), null, description, null, false));
     }
 
-    /** A flag with a value. */
+    /** Adds a flag that takes a value. */
     public Node option(String name, String label, String description) {
         return add(new Flag(List.of(name), label, description, null, false));
     }
 
-    /** The same with a short name too. */
+    /** Adds a flag that takes a value and also has a short name. */
     public Node option(String shortName, String name, String label, String description) {
         return add(new Flag(List.of(shortName, name), label, description, null, false));
     }
 
-    /** The same with known values; see {@link Live}. */
+    /** Adds a flag that takes a value with completion candidates; see {@link Live}. */
     public Node option(String name, String label, String description, Iterable<String> values) {
         return add(new Flag(List.of(name), label, description, values, false));
     }
@@ -130,19 +130,19 @@ public final class Node {
         return this;
     }
 
-    /** Arguments may start with a dash, for negative numbers. */
+    /** Allows arguments to start with a dash, for negative numbers. */
     public Node dashedArguments() {
         dashedArguments = true;
         return this;
     }
 
-    /** All words behind the first argument belong to the arguments, flags included. */
+    /** Treats everything after the first argument as arguments, even if it looks like a flag. */
     public Node firstWordEndsFlags() {
         firstWordEndsFlags = true;
         return this;
     }
 
-    /** Left out of help, completion and the manual. */
+    /** Hides the command from help, completion and the man pages. */
     public Node hidden() {
         hidden = true;
         return this;
@@ -157,12 +157,12 @@ public final class Node {
         return name;
     }
 
-    /** {@code null} when it only groups others. */
+    /** Returns the action, or {@code null} if the command only groups subcommands. */
     public Action action() {
         return action;
     }
 
-    /** The first line says it all in one sentence. */
+    /** Returns the description paragraphs. The first is a one-sentence summary. */
     public List<String> description() {
         return description;
     }
@@ -175,7 +175,7 @@ public final class Node {
         return flags;
     }
 
-    /** The flag of that name; {@code null} when this word has none. */
+    /** Returns this command's flag with the given name, or {@code null}. */
     public Flag flag(String typed) {
         for (Flag flag : flags) {
             if (flag.names().contains(typed)) {

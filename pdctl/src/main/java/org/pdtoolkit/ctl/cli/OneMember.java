@@ -4,7 +4,9 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.PdClient;
 
-/** Asks one member only, where the others would answer something else. */
+/**
+ * Creates a client for one specific member, for requests whose response differs between members.
+ */
 public final class OneMember {
     private OneMember() {}
 

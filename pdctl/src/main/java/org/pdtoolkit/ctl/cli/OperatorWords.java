@@ -9,10 +9,12 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.render.Table;
 
 /**
- * What PD says of an operator, taken apart. PD tells it as one long line for people only.
+ * The parsed description of an operator. PD only exposes an operator as one line of human-readable
+ * text.
  *
- * @param region the id of the region; empty where the line is told otherwise than PD does today
- * @param deed who wants it and what, such as {@code admin-transfer-leader {transfer leader: …}}
+ * @param region the region id; empty if the line has an unknown format
+ * @param deed the operator's name and summary, such as {@code admin-transfer-leader {transfer
+ *     leader: …}}
  */
 public record OperatorWords(String region, String deed) {
     private static final Pattern WORDS = Pattern.compile("(.*?) \\(kind:.*?region:(\\d+)\\(.*");
@@ -21,10 +23,13 @@ public record OperatorWords(String region, String deed) {
                     ".*?( finished| timeout)? \\(finishAt:(\\S+) (\\d+:\\d+:\\d+)\\S*"
                             + " ([+-]\\d\\d)(\\d\\d).*duration:([^)]*)\\).*");
 
-    /** How the last operator of a region is told. */
+    /** Matches PD's response for the latest operator of a region. */
     private static final Pattern STATUS = Pattern.compile("status: (\\w+), operator: (.*)");
 
-    /** Columns of the operators on a page: a list of them, or one with its status. */
+    /**
+     * Returns the table for an operator response, which is a list of operators or one operator with
+     * its status.
+     */
     public static Table table(Object page) {
         List<?> texts =
                 page instanceof List<?> list ? list : page == null ? List.of() : List.of(page);
@@ -48,27 +53,31 @@ public record OperatorWords(String region, String deed) {
                 : new OperatorWords("", text);
     }
 
-    /** Short enough for a column. */
+    /** Returns a short description for a table column. */
     public String brief() {
         return region.isEmpty() ? deed : "region " + region + "  " + deed;
     }
 
-    /** A sentence about it. */
+    /** Returns an event message: the region, the operator, and then {@code what}. */
     public String sentence(String what) {
         return (region.isEmpty() ? "" : "region " + region + ": ") + deed + " " + what;
     }
 
-    /** How an operator of the past ended; empty where PD does not say it. */
+    /**
+     * Describes how an operator ended and how long it ran; just "ended" if PD's text does not say.
+     */
     public static String ending(String text) {
         Matcher end = END.matcher(text);
         if (!end.matches()) {
             return "ended";
         }
-        String how = end.group(1) == null ? "was ended" : end.group(1).strip();
-        return how.replace("timeout", "ran out of time") + " after " + end.group(6);
+        String how = end.group(1) == null ? "ended early" : end.group(1).strip();
+        return how.replace("timeout", "timed out") + " after " + end.group(6);
     }
 
-    /** The second of the epoch in which it ended, by PD's clock; 0 where PD does not say it. */
+    /**
+     * Returns the operator's finish time in epoch seconds by PD's clock, or 0 if the text has none.
+     */
     public static long endSecond(String text) {
         Matcher end = END.matcher(text);
         return end.matches()

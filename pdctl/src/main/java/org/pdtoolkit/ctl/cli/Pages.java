@@ -13,16 +13,19 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** Reads a page of PD and shows it as it came: most words of pd-ctl do no more. */
+/**
+ * Helpers for commands that call one PD endpoint and print the response, as most pd-ctl commands
+ * do.
+ */
 public final class Pages {
     public static final String CONFIG = "/pd/api/v1/config";
 
     private Pages() {}
 
     /**
-     * A word that shows one page.
+     * Creates a command that prints the response of a GET request.
      *
-     * @param what the deed for messages, an infinitive
+     * @param what the action for error messages, such as "get the members"
      */
     public static Node node(String name, String summary, String what, String path) {
         return Node.command(name, summary, call -> show(call, what, path));
@@ -40,13 +43,13 @@ public final class Pages {
         call.show(View.body(answer.body() + "\n"));
     }
 
-    /** Shows a page for which people get columns that fit it. */
+    /** Prints the response of a GET request, using {@code columns} for the table format. */
     public static void show(
             Invocation call, String what, String path, Function<Object, Table> columns) {
         call.show(new Tabled(call.client().get(what, path).body() + "\n", columns));
     }
 
-    /** The same value with the names of all its objects in order, as Go writes its maps. */
+    /** Returns a copy of the JSON tree with all object keys sorted, as Go serializes maps. */
     public static Object sorted(Object tree) {
         if (tree instanceof Map<?, ?> map) {
             Map<String, Object> all = new TreeMap<>();
@@ -56,15 +59,15 @@ public final class Pages {
         return tree instanceof List<?> list ? list.stream().map(Pages::sorted).toList() : tree;
     }
 
-    /** One segment of a path. */
+    /** Percent-encodes one URL path segment. */
     public static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /**
-     * The text of a page that pd-node has and PD lacks.
+     * Returns the response of an endpoint that pd-node serves but pd-server does not.
      *
-     * @param what the records on it, a plural
+     * @param what a plural noun for the returned records, used in error messages
      */
     public static String ofPdNode(Invocation call, String what, String path) {
         try {
@@ -73,8 +76,8 @@ public final class Pages {
             throw e.getMessage().contains("404 page not found")
                     ? new CtlException(
                             ExitCode.FAILED,
-                            "this server does not keep its " + what,
-                            "pd-node does; PD's log has them")
+                            "this server does not record " + what,
+                            "only pd-node records them; on pd-server, search the log")
                     : e;
         }
     }

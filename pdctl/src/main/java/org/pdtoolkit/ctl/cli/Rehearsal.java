@@ -5,7 +5,7 @@ import java.util.Map;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
 
-/** What {@code --dry-run} shows in place of a change. */
+/** The output of {@code --dry-run}: the write request that would have been sent. */
 record Rehearsal(Request request) implements View {
     @Override
     public String raw() {

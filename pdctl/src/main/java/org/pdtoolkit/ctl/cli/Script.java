@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
-/** Runs lines one after the other as they arrive; it never waits for the end of its input. */
+/** Runs a script line by line as input arrives, without waiting for the end of the input. */
 public final class Script {
-    // Nobody writes such a line; without a bound a stray binary would fill the memory.
+    // Limits the line length so that a binary file passed by mistake cannot exhaust memory.
     private static final int LINE_CHARS_MAX = 1 << 20;
 
     private final Session session;
@@ -24,7 +24,7 @@ public final class Script {
         this.continueOnError = continueOnError;
     }
 
-    /** Runs a file. */
+    /** Runs a script file. */
     public static ExitCode file(Session session, String file, boolean continueOnError) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             return new Script(session, continueOnError).run(in, file + ":");
@@ -32,15 +32,15 @@ public final class Script {
             throw new CtlException(
                     ExitCode.USAGE,
                     "cannot read the script " + file,
-                    "check the path and that you may read it",
+                    "check that the file exists and is readable",
                     e);
         }
     }
 
     /**
-     * Runs what comes in.
+     * Runs the commands read from a stream.
      *
-     * @param name where the lines stand, for messages; empty for standard input
+     * @param name the prefix of line numbers in error messages; empty for standard input
      */
     public ExitCode run(InputStream in, String name) throws IOException {
         BufferedReader lines = MarkedText.reader(in);
@@ -74,7 +74,7 @@ public final class Script {
             if (line.length() > LINE_CHARS_MAX) {
                 throw CtlException.usage(
                         "a line of the script is longer than a million characters",
-                        "is this a text file?");
+                        "check that the script is a text file");
             }
             c = lines.read();
         }

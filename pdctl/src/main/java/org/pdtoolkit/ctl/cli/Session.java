@@ -8,12 +8,12 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
- * What lasts from one line to the next: the console, the settings of the process, and the client.
+ * The state shared by the commands of one pdctl process: console, settings and client.
  *
- * <p>Thread: the one that runs commands; {@link #cancel} may come from any thread.
+ * <p>Not thread-safe, except for {@link #cancel}.
  */
 public final class Session {
-    /** Parses and runs commands. It reports their failures and never throws. */
+    /** Parses and runs commands. Prints failures instead of throwing them. */
     public interface Runner {
         ExitCode run(Session session, String line);
 
@@ -42,17 +42,17 @@ public final class Session {
         return console;
     }
 
-    /** The settings that hold when a line says nothing else. */
+    /** Returns the default settings, which a command's flags can override. */
     public Settings settings() {
         return settings;
     }
 
-    /** From now on these settings hold, in this process. */
+    /** Replaces the default settings for the rest of the session. */
     public void use(Settings other) {
         settings = other;
     }
 
-    /** Counts files that run files; false when there are too many. */
+    /** Records entry into a nested script file. Returns false if the nesting limit is reached. */
     public boolean enterFile(int filesMax) {
         if (files == filesMax) {
             return false;
@@ -65,7 +65,7 @@ public final class Session {
         files--;
     }
 
-    /** Whether the time of each line is shown. */
+    /** Returns whether the elapsed time is printed after each command. */
     public boolean timing() {
         return timing;
     }
@@ -74,7 +74,7 @@ public final class Session {
         timing = on;
     }
 
-    /** What the user's own words stand for. */
+    /** Returns the user's aliases, mapping each name to its expansion. */
     public Map<String, String> aliases() {
         return aliases;
     }
@@ -83,17 +83,19 @@ public final class Session {
         this.aliases = aliases;
     }
 
-    /** Whether a person types the lines. */
+    /** Returns whether commands come from the interactive shell. */
     public boolean interactive() {
         return interactive;
     }
 
-    /** From now on a person types the lines. */
+    /** Marks the session as interactive. */
     public void setInteractive() {
         interactive = true;
     }
 
-    /** Where the next line stands, for messages: "line 3"; empty for the command line itself. */
+    /**
+     * Sets the script location shown in error messages, such as "line 3"; empty outside a script.
+     */
     public void setPlace(String place) {
         this.place = place;
     }
@@ -102,17 +104,20 @@ public final class Session {
         return place;
     }
 
-    /** No further lines are wanted. */
+    /** Ends the session after the current command. */
     public void end() {
         ended = true;
     }
 
-    /** Whether a line asked to leave. */
+    /** Returns whether a command has ended the session. */
     public boolean ended() {
         return ended;
     }
 
-    /** The client for a connection; the last one is kept, for it remembers who answered. */
+    /**
+     * Returns the client for a connection. The last client is cached, because it knows which member
+     * responded.
+     */
     PdClient client(Connection connection) {
         PdClient kept = client;
         boolean same = kept != null && kept.connection() == connection;
@@ -122,16 +127,16 @@ public final class Session {
                             .waitingForLeader(
                                     () ->
                                             console.note(
-                                                    "note: the cluster has no leader; waiting"
-                                                            + " for one"));
+                                                    "note: the cluster has no leader;"
+                                                            + " waiting for an election"));
             client = kept;
         }
         return kept;
     }
 
-    /** Runs one line of a shell or script and reports its failure; never throws. */
+    /** Runs one line of the shell or a script. Prints a failure instead of throwing it. */
     public ExitCode run(String line) {
-        // A user who breaks off a file of commands means all of them.
+        // Do not reset the cancellation inside a sourced file: Ctrl-C cancels the whole file.
         if (files == 0) {
             cancellation.begin();
         }
@@ -144,7 +149,7 @@ public final class Session {
         return exit;
     }
 
-    /** Runs one command inside another one, with the settings of the outer one. */
+    /** Runs a nested command with the given settings, then restores the session's settings. */
     public ExitCode runWith(Settings inner, String[] words) {
         Settings outer = settings;
         settings = inner;
@@ -155,7 +160,7 @@ public final class Session {
         }
     }
 
-    /** Breaks off the command that is running, if any. */
+    /** Cancels the running command, if any. */
     public void cancel() {
         cancellation.cancel();
     }

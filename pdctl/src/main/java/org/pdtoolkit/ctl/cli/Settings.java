@@ -7,22 +7,24 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Format;
 
 /**
- * What holds for a command: flags, environment, context and configuration file together.
+ * The effective settings of a command, merged from flags, environment, context and configuration
+ * file.
  *
- * @param format {@code null} when nobody chose one
- * @param jq what to make of each result; {@code null} for nothing
+ * @param format the output format; {@code null} if none was chosen
+ * @param jq the jq filter applied to each result, or {@code null}
  */
 public record Settings(
         Connection connection, Format format, String jq, boolean debug, Context context) {
     static final List<Endpoint> DEFAULT_ENDPOINTS = Endpoint.parseList("http://127.0.0.1:2379");
-    // A follower waits 3 s for a leader before it says there is none; leave room for two of those.
+    // A follower waits 3 s for a leader before it returns an error. This timeout allows for two
+    // such waits.
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** What holds when nobody says anything. */
+    /** The built-in defaults. */
     public static final Settings BUILT_IN =
             of(new Connection(DEFAULT_ENDPOINTS, "", "", "", DEFAULT_TIMEOUT));
 
-    /** A connection, and nothing else chosen. */
+    /** Returns default settings with the given connection. */
     public static Settings of(Connection connection) {
         return new Settings(connection, null, null, false, Context.NONE);
     }

@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.cli;
 
 import java.util.Locale;
 
-/** Amounts of bytes for people. */
+/** Parses and formats byte sizes with binary units. */
 public final class Sizes {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
     private static final int STEP = 1024;
@@ -10,7 +10,9 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /** Reads what PD writes, such as {@code 90.46GiB}; 0 when it is something else. */
+    /**
+     * Parses a size in PD's format, such as {@code 90.46GiB}. Returns 0 if the format is unknown.
+     */
     public static double bytes(String text) {
         for (int unit = UNITS.length - 1; unit >= 0; unit--) {
             if (text.endsWith(UNITS[unit])) {
@@ -23,7 +25,7 @@ public final class Sizes {
         return 0;
     }
 
-    /** Three digits or so: {@code 9.5 GiB}, {@code 512 MiB}. */
+    /** Formats a size with about three significant digits: {@code 9.5 GiB}, {@code 512 MiB}. */
     public static String text(double bytes) {
         double amount = bytes;
         int unit = 0;

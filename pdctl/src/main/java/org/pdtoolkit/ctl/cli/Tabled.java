@@ -6,10 +6,10 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * A page of PD as it came, for which people get columns that fit it.
+ * A PD response with a custom table layout.
  *
- * @param raw what pd-ctl prints
- * @param columns makes them of the parsed page
+ * @param raw the response body, as pd-ctl prints it
+ * @param columns builds the table from the parsed body
  */
 public record Tabled(String raw, Function<Object, Table> columns) implements View {
     @Override

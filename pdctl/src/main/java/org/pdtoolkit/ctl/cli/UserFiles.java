@@ -9,18 +9,18 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Files that a command reads its orders from or writes what it found to. */
+/** Reads and writes the files that commands take as {@code --in} and {@code --out}. */
 public final class UserFiles {
     private UserFiles() {}
 
-    /** The name of a file as a person types it in the shell, where nobody else replaces ~. */
+    /** Expands a leading {@code ~/} in a file name, which is needed in pdctl's own shell. */
     public static String named(Invocation call, String name) {
         return name.startsWith("~/")
                 ? call.session().console().env("HOME") + name.substring(1)
                 : name;
     }
 
-    /** The text of a file, which holds JSON. */
+    /** Reads a file and checks that it contains valid JSON. */
     public static String json(String name) {
         try {
             String text = MarkedText.read(Path.of(name));
@@ -29,23 +29,23 @@ public final class UserFiles {
         } catch (CtlException e) {
             String why = e.getMessage();
             throw CtlException.usage(
-                    name + " is not JSON: " + why.substring(why.indexOf(':') + 1).strip(),
-                    "the command that loads such a file shows how it looks");
+                    name + " is not valid JSON: " + why.substring(why.indexOf(':') + 1).strip(),
+                    "the matching 'load' command writes a file in the expected format");
         } catch (NoSuchFileException e) {
-            throw CtlException.usage("there is no file " + name, "name the file to read with --in");
+            throw CtlException.usage("no such file: " + name, "specify the input file with --in");
         } catch (IOException | InvalidPathException e) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "cannot read " + name + ": " + reason(e),
-                    "check the path and that you may read it",
+                    "check that the file exists and is readable",
                     e);
         }
     }
 
     /**
-     * Writes a text and says so.
+     * Writes a file and prints a confirmation.
      *
-     * @param what the content, a plural such as "rules"
+     * @param what a plural noun for the content, such as "rules"
      */
     public static void write(Invocation call, String what, String name, String text) {
         try {
@@ -54,7 +54,7 @@ public final class UserFiles {
             throw new CtlException(
                     ExitCode.FAILED,
                     "cannot write " + name + ": " + reason(e),
-                    "name another file with --out",
+                    "specify a writable file with --out",
                     e);
         }
         String said = what + " saved to file " + name;

@@ -5,9 +5,9 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Values of settings, typed on a command line, as JSON has them. */
+/** Converts setting values from the command line to JSON values. */
 public final class Values {
-    /** Where PD's own tool stops to write all digits. */
+    /** Beyond this many digits, pd-ctl switches to exponent notation. */
     private static final int DIGITS_MAX = 21;
 
     private static final List<String> TRUE = List.of("1", "t", "T", "true", "TRUE", "True");
@@ -15,7 +15,7 @@ public final class Values {
 
     private Values() {}
 
-    /** A number where the text is one, else the text. */
+    /** Returns a JSON number if the text is numeric, otherwise the text. */
     public static Object numberOrText(String text) {
         try {
             BigDecimal number = new BigDecimal(text).stripTrailingZeros();
@@ -26,7 +26,10 @@ public final class Values {
         }
     }
 
-    /** A truth, which {@code 1} and {@code t} are too, else as {@link #numberOrText}. */
+    /**
+     * Returns a Boolean if Go's {@code ParseBool} accepts the text (including {@code 1} and {@code
+     * t}), otherwise the result of {@link #numberOrText}.
+     */
     public static Object truthOrOther(String text) {
         return isTruth(text) ? (Object) TRUE.contains(text) : numberOrText(text);
     }
@@ -36,30 +39,31 @@ public final class Values {
     }
 
     /**
-     * A truth and nothing else.
+     * Parses a boolean or throws a usage error.
      *
-     * @param example a command line that is right
+     * @param example a valid command line, shown as the hint
      */
     public static boolean truth(String text, String example) {
         if (!isTruth(text)) {
             throw CtlException.usage(
-                    "'" + text + "' is neither true nor false", "for example: " + example);
+                    "'" + text + "' is not a boolean; expected true or false",
+                    "for example: " + example);
         }
         return TRUE.contains(text);
     }
 
     /**
-     * A number and nothing else.
+     * Parses a number or throws a usage error.
      *
-     * @param what names the value in messages, such as "rate"
-     * @param example a command line that is right
+     * @param what the name of the value for error messages, such as "rate"
+     * @param example a valid command line, shown as the hint
      */
     public static Json.Num number(String text, String what, String example) {
         if (numberOrText(text) instanceof Json.Num number) {
             return number;
         }
         throw CtlException.usage(
-                "'" + text + "' is not a " + what + "; expected a number",
+                "'" + text + "' is not a valid " + what + "; expected a number",
                 "for example: " + example);
     }
 }

@@ -4,14 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Splits a line into words as a POSIX shell does: quotes and backslashes, nothing else. */
+/**
+ * Splits a line into words like a POSIX shell. Supports quotes and backslashes, but no expansion.
+ */
 public final class Words {
     private Words() {}
 
     /**
-     * The words of a line; none for a blank line or a comment ({@code #} at the start of a word).
+     * Splits a line into words. A {@code #} at the start of a word begins a comment.
      *
-     * @throws CtlException when a quote stays open or the line ends in a backslash
+     * @throws CtlException if a quote is not closed or the line ends in a backslash
      */
     public static String[] split(String line) {
         List<String> words = new ArrayList<>();
@@ -65,10 +67,7 @@ public final class Words {
         return words.toArray(new String[0]);
     }
 
-    /**
-     * The commands of a text that was pasted: one a line, but for line ends in quotes and behind
-     * backslashes.
-     */
+    /** Splits pasted text into commands at newlines, except newlines that are quoted or escaped. */
     public static List<String> lines(String text) {
         List<String> lines = new ArrayList<>();
         char quote = 0;
@@ -97,6 +96,7 @@ public final class Words {
     }
 
     private static CtlException open(String what) {
-        return CtlException.usage(what, "quote the character itself with a backslash");
+        return CtlException.usage(
+                what, "to use the character literally, escape it with a backslash");
     }
 }

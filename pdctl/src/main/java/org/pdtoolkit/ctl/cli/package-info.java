@@ -1,5 +1,5 @@
 /**
- * What every command uses: its description, its arguments, the settings and the session. Start with
- * {@link org.pdtoolkit.ctl.cli.Node}.
+ * Infrastructure shared by all commands: command definitions, argument parsing, settings and the
+ * session. Start with {@link org.pdtoolkit.ctl.cli.Node}.
  */
 package org.pdtoolkit.ctl.cli;

@@ -1,21 +1,21 @@
 package org.pdtoolkit.ctl.client;
 
 /**
- * What a PD answered.
+ * An HTTP response from PD.
  *
- * @param from the member that was asked (a follower may have asked its leader)
- * @param status HTTP status
- * @param body the body as received, decoded as UTF-8
+ * @param from the member that received the request (a follower may have forwarded it to the leader)
+ * @param status the HTTP status
+ * @param body the body, decoded as UTF-8
  */
 public record Answer(Endpoint from, int status, String body) {
-    /** Whether the request was carried out. */
+    /** Returns whether the status is 2xx. */
     public boolean ok() {
         return status >= 200 && status < 300;
     }
 
     /**
-     * What the body says, in one line: PD wraps messages as a JSON string, as an object with {@code
-     * msg} or {@code error}, or not at all.
+     * Returns the first line of the message in the body. PD sends a message as plain text, as a
+     * JSON string, or as an object with a {@code msg} or {@code error} field.
      */
     public String message() {
         String text = body.strip();
@@ -30,7 +30,7 @@ public record Answer(Endpoint from, int status, String body) {
                     text = string;
                 }
             } catch (CtlException e) {
-                // Not JSON after all: the text itself is the message.
+                // The body is not JSON, so use it as the message.
             }
         }
         int lineEnd = text.indexOf('\n');

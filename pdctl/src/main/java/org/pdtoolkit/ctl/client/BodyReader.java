@@ -3,8 +3,11 @@ package org.pdtoolkit.ctl.client;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads an answer that may be too large to keep. */
+/** Streams a response body that may be too large to hold in memory. */
 public interface BodyReader {
-    /** Begins anew with each attempt: a connection may break off in the middle. */
+    /**
+     * Reads the body. Called again from the start if the connection fails midway and the request is
+     * retried.
+     */
     void read(InputStream body) throws IOException;
 }

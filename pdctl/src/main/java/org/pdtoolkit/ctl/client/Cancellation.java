@@ -6,11 +6,10 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Breaks off what a command waits for. It may talk to several members, each in a way of its own; a
- * caller that waits finds this by the thread that it runs on, and threads that run no commands are
- * never broken off.
+ * Cancels the blocking I/O and sleeps of a command. The instance is thread-local, so that all
+ * clients of a command find it and other threads are never affected.
  *
- * <p>Thread: the one that runs commands; {@link #cancel} may come from any thread.
+ * <p>Used by the thread that runs commands; {@link #cancel} may be called from any thread.
  */
 public final class Cancellation {
     private static final ThreadLocal<Cancellation> OF_THREAD = new ThreadLocal<>();
@@ -18,7 +17,7 @@ public final class Cancellation {
     private boolean cancelled;
     private Closeable open;
 
-    /** That of this thread. */
+    /** Returns the instance of the current thread. */
     static Cancellation current() {
         Cancellation own = OF_THREAD.get();
         if (own == null) {
@@ -28,19 +27,19 @@ public final class Cancellation {
         return own;
     }
 
-    /** What this thread waits for is broken off with this from now on. */
+    /** Binds this instance to the current thread. */
     void enter() {
         OF_THREAD.set(this);
     }
 
-    /** A new command runs on this thread: what was cancelled before does not count for it. */
+    /** Starts a new command on the current thread and clears any earlier cancellation. */
     public synchronized void begin() {
         enter();
         cancelled = false;
         open = null;
     }
 
-    /** Breaks off what is waited for now, and all that the command would wait for later. */
+    /** Aborts the current wait and makes all later waits of the command fail. */
     public void cancel() {
         Closeable last;
         synchronized (this) {
@@ -51,7 +50,7 @@ public final class Cancellation {
         close(last);
     }
 
-    /** The connection that is used from now on; it is closed under its reader. */
+    /** Registers the connection in use. Cancelling closes it, which unblocks its reader. */
     void watch(Closeable connection) {
         boolean late;
         synchronized (this) {
@@ -69,14 +68,14 @@ public final class Cancellation {
                 connection.close();
             }
         } catch (IOException e) {
-            // Nothing more is wanted of it.
+            // The connection is being discarded, so ignore the error.
         }
     }
 
     /**
-     * Ends the command if it was cancelled.
+     * Throws if the command was cancelled.
      *
-     * @throws CtlException {@link ExitCode#INTERRUPTED}
+     * @throws CtlException with {@link ExitCode#INTERRUPTED}
      */
     public static void check() {
         if (current().isCancelled()) {
@@ -90,9 +89,9 @@ public final class Cancellation {
     }
 
     /**
-     * Waits between two looks at the cluster.
+     * Sleeps between two polls.
      *
-     * @throws CtlException {@link ExitCode#INTERRUPTED} when cancelled meanwhile
+     * @throws CtlException with {@link ExitCode#INTERRUPTED} if cancelled during the sleep
      */
     static void pause(long millis) {
         current().await(millis);

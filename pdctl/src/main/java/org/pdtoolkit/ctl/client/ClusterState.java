@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cluster at one moment, for people who watch it.
+ * A snapshot of the cluster for the monitoring commands.
  *
- * @param ill names of members that do not answer
- * @param regions how many there are
- * @param hot busiest first
- * @param operators what is being done to regions, in PD's words
+ * @param ill the names of unhealthy members
+ * @param regions the number of regions
+ * @param hot the hot regions, hottest first
+ * @param operators PD's descriptions of the running operators
  */
 public record ClusterState(
         Members members,
@@ -21,7 +21,7 @@ public record ClusterState(
         List<Hot> hot,
         List<String> operators) {
 
-    /** One store; rates are bytes a second. */
+    /** A store. Rates are in bytes per second. */
     public record Store(
             String id,
             String state,
@@ -33,7 +33,7 @@ public record ClusterState(
             double writeRate,
             double readRate) {}
 
-    /** A region that is written or read more than others. */
+    /** A hot read or write region. */
     public record Hot(String region, String store, String kind, double rate) {}
 
     private static final String API = "/pd/api/v1/";
@@ -45,18 +45,22 @@ public record ClusterState(
     private static final String OPERATORS = API + "operators";
     private static final String REGION_COUNT = API + "regions/count";
 
-    /** All but the members, which are asked for on the thread of the command. */
+    /**
+     * The endpoints that are read in parallel. The member list is read on the command's own thread.
+     */
     private static final Map<String, String> PARTS =
             Map.of(
-                    HEALTH, "get the health",
+                    HEALTH, "get the member health",
                     STORES, "get the stores",
-                    STORE_LOADS, "get the load of the stores",
+                    STORE_LOADS, "get the store load",
                     HOT_WRITES, "get the hot regions",
                     HOT_READS, "get the hot regions",
                     OPERATORS, "get the operators",
                     REGION_COUNT, "count the regions");
 
-    /** Asks PD. A cluster that no store has joined yet has members only. */
+    /**
+     * Reads the state from PD. Before the cluster is bootstrapped, only the members are filled in.
+     */
     public static ClusterState read(PdClient client) {
         try (ParallelReads reads = new ParallelReads(client, PARTS)) {
             Members members = Members.parse(client.get("get the members", Members.PATH).body());
@@ -144,7 +148,7 @@ public record ClusterState(
         try {
             return text.isEmpty() ? 0 : Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            // A strange number must not hide all the others.
+            // One malformed number should not fail the whole snapshot.
             return 0;
         }
     }

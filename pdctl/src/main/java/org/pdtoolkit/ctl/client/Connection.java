@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How to reach a cluster.
+ * The connection settings for a cluster.
  *
- * @param endpoints tried in order
- * @param cacert PEM file of trusted authorities; empty for the JDK's own
- * @param cert PEM file of the client certificate; empty for none
- * @param key PEM file of its key; empty for none
- * @param timeout bound of one exchange with one member
+ * @param endpoints the client URLs, tried in order
+ * @param cacert the PEM file of trusted CAs; empty for the JDK's trust store
+ * @param cert the PEM file of the client certificate; empty for none
+ * @param key the PEM file of the client key; empty for none
+ * @param timeout the timeout for one request to one member
  */
 public record Connection(
         List<Endpoint> endpoints, String cacert, String cert, String key, Duration timeout) {
@@ -18,12 +18,12 @@ public record Connection(
         endpoints = List.copyOf(endpoints);
     }
 
-    /** The same way to other members. */
+    /** Returns a copy with different endpoints. */
     public Connection to(List<Endpoint> others) {
         return new Connection(others, cacert, cert, key, timeout);
     }
 
-    /** The same with another time limit. */
+    /** Returns a copy with a different timeout. */
     public Connection within(Duration limit) {
         return new Connection(endpoints, cacert, cert, key, limit);
     }

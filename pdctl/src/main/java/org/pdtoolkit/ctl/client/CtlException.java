@@ -1,9 +1,10 @@
 package org.pdtoolkit.ctl.client;
 
 /**
- * A command that cannot go on: what was wrong, what to do next, and the exit code.
+ * A command failure with a message, a hint and an exit code.
  *
- * <p>It carries no stack trace, for people never see one; the cause is kept for {@code --debug}.
+ * <p>The exception has no stack trace, because users never see one. The cause is kept for {@code
+ * --debug}.
  */
 public final class CtlException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,8 +13,10 @@ public final class CtlException extends RuntimeException {
     private final String hint;
 
     /**
-     * @param message one sentence without a final stop: what was wrong and what was expected
-     * @param hint the next step, or an empty string
+     * Creates a failure.
+     *
+     * @param message what failed and what was expected, without a final period
+     * @param hint what to do next, or an empty string
      */
     public CtlException(ExitCode exit, String message, String hint, Throwable cause) {
         super(message, cause, false, false);
@@ -25,12 +28,14 @@ public final class CtlException extends RuntimeException {
         this(exit, message, hint, null);
     }
 
-    /** A failure that was told already; only the exit code is left to pass on. */
+    /**
+     * Returns an exception that only carries an exit code, for an outcome that was already printed.
+     */
     public static CtlException told(ExitCode exit) {
         return new CtlException(exit, "", "");
     }
 
-    /** A wrong command line. */
+    /** Returns a usage error. */
     public static CtlException usage(String message, String hint) {
         return new CtlException(ExitCode.USAGE, message, hint);
     }
@@ -39,7 +44,7 @@ public final class CtlException extends RuntimeException {
         return exit;
     }
 
-    /** The next step; empty when there is none to give. */
+    /** Returns what the user should do next, or an empty string. */
     public String hint() {
         return hint;
     }

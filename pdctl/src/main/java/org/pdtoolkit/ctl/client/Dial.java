@@ -9,12 +9,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to members, with TLS where the address asks for it.
+ * Opens connections to members, with TLS for https endpoints.
  *
- * <p>Thread: any, whose {@link Cancellation} closes what it opens.
+ * <p>Thread-safe. The calling thread's {@link Cancellation} closes the socket on cancel.
  */
 final class Dial {
-    /** The request never left: repeating it elsewhere is safe. */
+    /** Signals that the request was never sent, so it is safe to retry on another member. */
     static final class NotSentException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -28,7 +28,8 @@ final class Dial {
         }
     }
 
-    // A member on the same continent accepts within this; a dead host must not eat the timeout.
+    // Long enough for a member on the same continent, and short enough that a dead host does not
+    // use up the request timeout.
     private static final int CONNECT_MILLIS_MAX = 2000;
 
     private final Connection connection;
@@ -39,11 +40,13 @@ final class Dial {
     }
 
     /**
-     * @param deadline of {@link System#nanoTime}
-     * @param protocols for ALPN; none to leave it out
+     * Connects and completes the TLS handshake, if any.
+     *
+     * @param deadline the deadline, as a {@link System#nanoTime} value
+     * @param protocols the ALPN protocols; empty to disable ALPN
      */
     Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
-        // A file that is wrong is a better reason than a port that is closed.
+        // Load the TLS files first, so that a bad file is reported even if the port is closed.
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
         Socket socket = new Socket();
         Cancellation.current().watch(socket);
@@ -86,16 +89,16 @@ final class Dial {
     }
 
     /**
-     * How long the next step may take.
+     * Returns the milliseconds left until the deadline.
      *
-     * @throws SocketTimeoutException when the time is over
+     * @throws SocketTimeoutException if the deadline has passed
      */
     static int millisTo(long deadline) throws SocketTimeoutException {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-            throw new SocketTimeoutException("the answer took too long");
+            throw new SocketTimeoutException("request timed out");
         }
-        // Rounded up, since 0 stands for ever.
+        // Round up, because a socket timeout of 0 means no timeout.
         return (int) Math.min(left / 1_000_000 + 1, Integer.MAX_VALUE);
     }
 
@@ -103,7 +106,7 @@ final class Dial {
         try {
             socket.close();
         } catch (IOException e) {
-            // Nothing more is wanted of it.
+            // The socket is being discarded, so ignore the error.
         }
     }
 }

@@ -10,14 +10,14 @@ import java.util.List;
  */
 public record Endpoint(String base) {
     private static final String EXPECTED =
-            "expected host:port, http://host:port, https://host:port or pd://host:port,"
-                    + " several separated by commas";
+            "expected a comma-separated list of host:port, http://host:port,"
+                    + " https://host:port or pd://host:port";
 
     /**
-     * Reads the value of {@code -u}: addresses separated by commas, tried in order. A missing
-     * scheme and pd-ctl's {@code pd} and {@code tikv} mean http.
+     * Parses the comma-separated addresses of {@code -u}. A missing scheme and pd-ctl's {@code pd}
+     * and {@code tikv} schemes mean http.
      *
-     * @throws CtlException {@link ExitCode#USAGE} when one of them is not an address
+     * @throws CtlException with {@link ExitCode#USAGE} if an address is invalid
      */
     public static List<Endpoint> parseList(String text) {
         List<Endpoint> endpoints = new ArrayList<>();
@@ -38,7 +38,7 @@ public record Endpoint(String base) {
             scheme = "http";
         }
         if (!scheme.equals("http") && !scheme.equals("https")) {
-            throw bad(text, "its scheme is " + scheme);
+            throw bad(text, "unsupported scheme " + scheme);
         }
         while (rest.endsWith("/")) {
             rest = rest.substring(0, rest.length() - 1);
@@ -48,7 +48,7 @@ public record Endpoint(String base) {
         for (int i = 0; i < rest.length(); i++) {
             char c = rest.charAt(i);
             if (c <= ' ' || c >= 0x7f || "%?#@\\\"<>".indexOf(c) >= 0) {
-                throw bad(text, "it contains '" + c + "'");
+                throw bad(text, "invalid character '" + c + "'");
             }
         }
         return new Endpoint(scheme + "://" + rest);
@@ -59,7 +59,7 @@ public record Endpoint(String base) {
         int colon = authority.indexOf(':', Math.max(bracket, 0));
         String host = colon < 0 ? authority : authority.substring(0, colon);
         if (host.isEmpty()) {
-            throw bad(text, text.isEmpty() ? "it is empty" : "it has no host");
+            throw bad(text, text.isEmpty() ? "the address is empty" : "the host is missing");
         }
         if (colon < 0) {
             return;
@@ -72,12 +72,12 @@ public record Endpoint(String base) {
         } catch (NumberFormatException e) {
             // Reported below with the text the user typed.
         }
-        throw bad(text, "its port is not a number from 1 to 65535");
+        throw bad(text, "the port must be a number from 1 to 65535");
     }
 
     private static CtlException bad(String text, String why) {
         return CtlException.usage(
-                "'" + text + "' is not a PD address: " + why + "; " + EXPECTED,
+                "'" + text + "' is not a valid PD address: " + why + "; " + EXPECTED,
                 "for example: pdctl -u http://127.0.0.1:2379 member");
     }
 
@@ -85,19 +85,19 @@ public record Endpoint(String base) {
         return base.startsWith("https:");
     }
 
-    /** Host and port as written. */
+    /** Returns the host and port as written in the URL. */
     String authority() {
         int from = base.indexOf("://") + 3;
         int slash = base.indexOf('/', from);
         return slash < 0 ? base.substring(from) : base.substring(from, slash);
     }
 
-    /** What stands before each path; empty in most clusters. */
+    /** Returns the path prefix for all requests, which is usually empty. */
     String prefix() {
         return base.substring(base.indexOf("://") + 3 + authority().length());
     }
 
-    /** Without the brackets of an IPv6 address. */
+    /** Returns the host, without the brackets of an IPv6 address. */
     String host() {
         String authority = authority();
         int bracket = authority.lastIndexOf(']');

@@ -3,24 +3,24 @@ package org.pdtoolkit.ctl.client;
 import java.util.Locale;
 
 /**
- * How a command ended, as scripts see it. The numbers are a promise: they never change meaning.
+ * The exit codes of pdctl. Scripts depend on the numbers, so their meanings never change.
  *
- * <p>{@link #UNKNOWN_OUTCOME} stands apart from {@link #CANNOT_CONNECT} because only the latter may
- * be repeated blindly.
+ * <p>{@link #UNKNOWN_OUTCOME} is separate from {@link #CANNOT_CONNECT} because only the latter is
+ * always safe to retry.
  */
 public enum ExitCode {
-    OK(0, "the command did what it says"),
-    FAILED(1, "the server refused the command"),
-    USAGE(2, "the command line is wrong; nothing was sent"),
-    NOT_FOUND(3, "the named thing does not exist"),
-    CANNOT_CONNECT(4, "no PD could be reached, or TLS failed; nothing was changed"),
-    UNKNOWN_OUTCOME(5, "time ran out; the command may or may not have taken effect"),
-    NO_LEADER(6, "the cluster has no leader or no quorum at the moment"),
-    REFUSED(7, "a precondition does not hold"),
-    PERMISSION(8, "not allowed"),
-    PARTIAL(9, "some of several parts failed"),
+    OK(0, "the command succeeded"),
+    FAILED(1, "the server rejected the command"),
+    USAGE(2, "invalid command line; no request was sent"),
+    NOT_FOUND(3, "the requested object does not exist"),
+    CANNOT_CONNECT(4, "no PD was reachable, or TLS failed; nothing was changed"),
+    UNKNOWN_OUTCOME(5, "timed out; the command may or may not have taken effect"),
+    NO_LEADER(6, "the cluster currently has no leader or no quorum"),
+    REFUSED(7, "a precondition is not met"),
+    PERMISSION(8, "permission denied"),
+    PARTIAL(9, "the command partly succeeded and partly failed"),
     INTERRUPTED(130, "interrupted by Ctrl-C"),
-    BROKEN_PIPE(141, "the reader of the output went away");
+    BROKEN_PIPE(141, "the output pipe was closed");
 
     private final int number;
     private final String meaning;
@@ -30,17 +30,17 @@ public enum ExitCode {
         this.meaning = meaning;
     }
 
-    /** The process exit status. */
+    /** Returns the process exit status. */
     public int number() {
         return number;
     }
 
-    /** One clause for the manual. */
+    /** Returns the description shown in the man page. */
     public String meaning() {
         return meaning;
     }
 
-    /** The word that stands for this code in JSON errors, for example {@code not_found}. */
+    /** Returns the name of this code in JSON errors, for example {@code not_found}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

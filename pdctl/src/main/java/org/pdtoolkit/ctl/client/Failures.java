@@ -12,18 +12,24 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** Says what failed exchanges mean: exit code, message and next step. */
+/** Maps failed requests to an exit code, a message and a hint. */
 final class Failures {
     private static final String CHECK_ADDRESS =
-            "is PD running there? pass its client URL with -u, or set PD_ADDR";
+            "check that PD is running there, or pass its client URL with -u or PD_ADDR";
     private static final int QUOTED_CHARS_MAX = 500;
 
-    /** PD's own codes tell more than its statuses: some missing things are a 400 or a 500. */
+    /**
+     * Matches PD's "not found" error codes. The HTTP status is not enough, because PD returns 400
+     * or 500 for some missing objects.
+     */
     private static final Pattern MISSING = Pattern.compile("^\\[PD:\\w+:Err\\w*Not(Found|Exist)]");
 
-    /** One failed exchange. */
+    /** A failed request to one member. */
     record Failure(ExitCode exit, Endpoint endpoint, String why, String hint, Throwable cause) {
-        /** A finding with a reason of its own says more than a silent or closed port. */
+        /**
+         * Ranks failures for reporting: a specific error outranks a timeout, which outranks a
+         * connection failure.
+         */
         private int weight() {
             return switch (exit) {
                 case CANNOT_CONNECT -> 0;
@@ -35,7 +41,7 @@ final class Failures {
 
     private Failures() {}
 
-    /** What to tell after the members in question were tried. */
+    /** Combines the failures of all attempted members into one exception. */
     static CtlException report(Request request, List<Failure> failures) {
         Failure best = failures.get(0);
         Map<String, String> membersByWhy = new LinkedHashMap<>();
@@ -50,7 +56,10 @@ final class Failures {
         return new CtlException(best.exit(), message, best.hint(), best.cause());
     }
 
-    /** Nothing was sent: name lookup, connection or TLS handshake failed. */
+    /**
+     * Describes a request that was never sent because name lookup, connecting or the TLS handshake
+     * failed.
+     */
     static Failure notSent(Endpoint endpoint, IOException cause) {
         boolean timeout = cause instanceof SocketTimeoutException;
         if (cause instanceof SSLException || timeout && reason(cause).startsWith("Read")) {
@@ -58,11 +67,11 @@ final class Failures {
         }
         String why;
         if (cause instanceof UnknownHostException) {
-            why = "has an unknown host name";
+            why = "cannot be reached: unknown host name";
         } else if (timeout) {
-            why = "cannot be reached: no connection within the time limit";
+            why = "cannot be reached: connection timed out";
         } else if (cause instanceof NoRouteToHostException) {
-            why = "cannot be reached: no route to the host";
+            why = "cannot be reached: no route to host";
         } else if (cause instanceof ConnectException) {
             why = "cannot be reached: connection refused";
         } else {
@@ -74,54 +83,69 @@ final class Failures {
     private static Failure tls(Endpoint endpoint, IOException cause) {
         String text = reason(cause);
         String why = text;
-        String hint = "does the server speak TLS? then check --cacert, --cert and --key";
+        String hint = "check that the server uses TLS, then check --cacert, --cert and --key";
         if (cause instanceof SocketTimeoutException) {
-            why = "the handshake was not answered within the time limit";
+            why = "timed out";
         } else if (text.contains("PKIX path") || text.contains("trustAnchors")) {
-            why = "its certificate is not signed by a trusted authority";
+            why = "the server certificate is not signed by a trusted CA";
             hint = "pass the cluster's CA with --cacert, or set CA_PATH";
         } else if (text.contains("Unsupported or unrecognized SSL message")) {
-            why = "the server does not speak TLS";
+            why = "the server does not use TLS";
             hint = "use http:// instead of https://, or check the port";
         } else if (text.contains("certificate_required") || text.contains("bad_certificate")) {
             hint = "pass a client certificate that PD trusts with --cert and --key";
         }
-        return new Failure(ExitCode.CANNOT_CONNECT, endpoint, "failed in TLS: " + why, hint, cause);
+        return new Failure(
+                ExitCode.CANNOT_CONNECT, endpoint, "failed the TLS handshake: " + why, hint, cause);
     }
 
-    /** Sent, but no whole answer came back. */
+    /** Describes a request that was sent but got no complete response. */
     static Failure unanswered(Request request, Endpoint endpoint, IOException cause) {
         boolean timeout = cause instanceof SocketTimeoutException;
-        String why =
-                timeout ? "did not answer within the time limit" : "broke off: " + reason(cause);
+        String why = timeout ? "timed out" : "did not return a complete response: " + reason(cause);
         if (!request.isRead()) {
             return new Failure(
                     ExitCode.UNKNOWN_OUTCOME,
                     endpoint,
                     why + "; the request was sent and may have taken effect",
-                    "look at the state before you repeat it, for example with 'pdctl member'",
+                    "check whether it took effect before you retry, for example with"
+                            + " 'pdctl member'",
                     cause);
         }
         if (timeout) {
-            String hint = "raise --timeout, or ask another PD with -u";
+            String hint = "raise --timeout, or try another member with -u";
             return new Failure(ExitCode.UNKNOWN_OUTCOME, endpoint, why, hint, cause);
         }
         if (cause instanceof SSLException) {
             return tls(endpoint, cause);
         }
-        String hint = "is this a PD client URL? with TLS it starts with https://";
+        String hint = "check that this is a PD client URL; use https:// if the server requires TLS";
         return new Failure(ExitCode.CANNOT_CONNECT, endpoint, why, hint, cause);
     }
 
-    /** The member answered, and the answer is no. */
+    /** Describes an HTTP error response. */
     static Failure status(Answer answer) {
         String said = answer.message();
-        String why = "answered [" + answer.status() + "]";
+        String why = "returned [" + answer.status() + "]";
         if (!said.isEmpty()) {
             why += " " + shortened(said);
         }
         ExitCode exit = exitOf(answer.status(), said);
         return new Failure(exit, answer.from(), why, hintOf(exit, answer.status(), said), null);
+    }
+
+    /** Describes a gRPC call that ended with a status other than OK. */
+    static Failure grpcStatus(Endpoint endpoint, String method, GrpcStatus status, String message) {
+        String why =
+                "returned gRPC status "
+                        + status
+                        + (message.isEmpty() ? "" : ": " + shortened(message));
+        if (status == GrpcStatus.UNIMPLEMENTED) {
+            String hint = "this server does not implement " + method + "; use a newer PD version";
+            return new Failure(ExitCode.FAILED, endpoint, why, hint, null);
+        }
+        ExitCode exit = exitOf(status.httpStatus(), message);
+        return new Failure(exit, endpoint, why, hintOf(exit, status.httpStatus(), message), null);
     }
 
     private static ExitCode exitOf(int status, String said) {
@@ -148,7 +172,7 @@ final class Failures {
         }
         return switch (status) {
             case 401, 403 -> ExitCode.PERMISSION;
-            // A missing page is no missing thing: the server does not know the call.
+            // "404 page not found" means that the endpoint is missing, not the requested object.
             case 404, 410 -> isMissingPage(said) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
             case 408, 504 -> ExitCode.UNKNOWN_OUTCOME;
             case 409, 412 -> ExitCode.REFUSED;
@@ -158,41 +182,44 @@ final class Failures {
 
     private static String hintOf(ExitCode exit, int status, String said) {
         if (isPlainToTls(said)) {
-            return "the server speaks TLS: use https:// and pass --cacert";
+            return "the server requires TLS: use https:// and pass --cacert";
         }
         if (isMissingPage(said)) {
-            return "is it a PD, and is this its client URL (not the peer URL)?";
+            return "check that this is a PD client URL, not a peer URL";
         }
         if (isUnsafeChange(said)) {
-            return "the members that stay must be up and connected for 5 s: see 'pdctl health'";
+            return "the remaining members must be up and connected for 5 s; check 'pdctl health'";
         }
         if (said.contains("ErrNotBootstrapped")) {
-            return "no store has joined yet: the first TiKV that is started with this PD begins it";
+            return "the cluster is not bootstrapped yet; start a TiKV store that uses this PD";
         }
         if (status == 429) {
-            return "PD limits this call; try again later";
+            return "PD is rate limiting this request; retry later";
         }
         if (status >= 300 && status < 400) {
-            return "the server redirects; pass the final address with -u";
+            return "the server sent a redirect; pass the target address with -u";
         }
         return switch (exit) {
             case NO_LEADER ->
-                    "'pdctl health' shows which members answer; more than half must. Try again"
-                            + " when a leader is elected";
-            case UNKNOWN_OUTCOME -> "look at the state before you repeat the command";
-            case PERMISSION -> "check which certificate you use: --cert and --key";
-            case FAILED -> status >= 500 ? "the log of that PD says more" : Listings.hint(said);
+                    "a majority of members must be up; check 'pdctl health' and retry"
+                            + " after a leader is elected";
+            case UNKNOWN_OUTCOME -> "check whether the command took effect before you retry";
+            case PERMISSION -> "check the client certificate given with --cert and --key";
+            case FAILED ->
+                    status >= 500
+                            ? "see the log of that PD member for details"
+                            : Listings.hint(said);
             default -> Listings.hint(said);
         };
     }
 
-    /** A change of the members that could leave the cluster without a quorum. */
+    /** Returns whether etcd rejected a membership change because it could lose the quorum. */
     private static boolean isUnsafeChange(String said) {
         return said.contains("etcdserver: re-configuration failed")
                 || said.contains("etcdserver: unhealthy cluster");
     }
 
-    /** Go's answer to a plain request on a TLS port. */
+    /** Returns whether this is Go's response to a plaintext request on a TLS port. */
     private static boolean isPlainToTls(String said) {
         return said.contains("HTTP request to an HTTPS server");
     }

@@ -4,40 +4,50 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.hc.core5.http2.hpack.HPackEncoder;
+import org.apache.hc.core5.util.ByteArrayBuffer;
 
 /**
- * One read over gRPC, for the little that PD tells in no other way. A library for it would take
- * longer to load than all else that pdctl does.
+ * A minimal client for read-only unary gRPC calls, used for the little data that PD does not serve
+ * over HTTP. Loading grpc-java would take longer than the rest of the command.
  *
- * <p>It speaks as much of HTTP/2 as one request with one answer needs: it says beforehand that it
- * takes any amount, and it does not decode headers, since PD tells its own errors in the message.
+ * <p>Each call is one HTTP/2 stream on a new connection. The client announces the largest
+ * flow-control window, so it never has to update the window.
  */
 public final class GrpcCall {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+    private static final int STREAM_ID = 1;
 
+    // Frame types (RFC 9113, section 6).
     private static final int DATA = 0;
     private static final int HEADERS = 1;
-    private static final int RESET = 3;
+    private static final int RST_STREAM = 3;
     private static final int SETTINGS = 4;
     private static final int PING = 6;
     private static final int GO_AWAY = 7;
     private static final int WINDOW_UPDATE = 8;
+    private static final int CONTINUATION = 9;
 
+    // Frame flags.
     private static final int END_STREAM = 1;
     private static final int ACK = 1;
     private static final int END_HEADERS = 4;
     private static final int PADDED = 8;
+    private static final int PRIORITY = 0x20;
 
-    private static final int NO_PUSH = 2;
-    private static final int INITIAL_WINDOW = 4;
+    private static final int SETTINGS_ENABLE_PUSH = 2;
+    private static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
     private static final int WINDOW_MAX = Integer.MAX_VALUE;
-    private static final int WINDOW_USUAL = 65_535;
-    private static final int FRAME_MAX = 1 << 14;
-    private static final int MESSAGE_HEAD = 5;
+    private static final int WINDOW_DEFAULT = 65_535;
+    private static final int FRAME_BYTES_MAX = 1 << 14;
+    private static final int PRIORITY_BYTES = 5;
 
     private final Connection connection;
 
@@ -46,27 +56,22 @@ public final class GrpcCall {
     }
 
     /**
-     * Asks one member.
+     * Calls a method on one member.
      *
-     * @param what the deed for messages, an infinitive
-     * @param method service and method, as in the path
-     * @throws CtlException when there is no answer
+     * @param what the action for error messages, such as "get the GC state"
+     * @param method the full method name, such as {@code pdpb.PD/GetGCState}
+     * @throws CtlException if the connection fails or the gRPC status is not OK
      */
     public ProtoMessage ask(String what, Endpoint endpoint, String method, ProtoMessage message) {
         Request request = new Request(what, "GET", "/" + method, null);
         Failures.Failure failure;
         try {
-            byte[] answer = run(endpoint, method, message.bytes());
-            if (answer != null) {
-                return new ProtoMessage(answer);
+            GrpcResponse response = exchange(endpoint, method, message.bytes());
+            GrpcStatus status = response.status();
+            if (status == GrpcStatus.OK) {
+                return new ProtoMessage(response.message());
             }
-            failure =
-                    new Failures.Failure(
-                            ExitCode.FAILED,
-                            endpoint,
-                            "does not serve " + method,
-                            "an older PD does not have it",
-                            null);
+            failure = Failures.grpcStatus(endpoint, method, status, response.statusMessage());
         } catch (Dial.NotSentException e) {
             Cancellation.check();
             failure = Failures.notSent(endpoint, e.getCause());
@@ -74,137 +79,190 @@ public final class GrpcCall {
             Cancellation.check();
             failure = Failures.unanswered(request, endpoint, e);
         }
-        throw Failures.report(request, java.util.List.of(failure));
+        throw Failures.report(request, List.of(failure));
     }
 
-    /**
-     * @param method service and method, as in the path
-     * @return the message; {@code null} when the server ended the call without one
-     */
-    private byte[] run(Endpoint endpoint, String method, byte[] message) throws IOException {
+    private GrpcResponse exchange(Endpoint endpoint, String method, byte[] message)
+            throws IOException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         try (Socket socket = new Dial(connection).open(endpoint, deadline, "h2")) {
-            socket.setSoTimeout(Dial.millisTo(deadline));
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.write(opening(endpoint, method, message));
-            out.flush();
-            DataInputStream in =
-                    new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-            return answer(in, out, deadline);
+            socket.getOutputStream().write(request(endpoint, method, message));
+            return readResponse(socket, deadline);
+        } catch (EOFException e) {
+            throw new IOException("connection closed", e);
         }
     }
 
-    /** All that is said before the answer. */
-    private static byte[] opening(Endpoint endpoint, String method, byte[] message)
+    /** Returns the connection preface, the settings and the whole request, for a single write. */
+    private static byte[] request(Endpoint endpoint, String method, byte[] message)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes(PREFACE);
-        frame(out, SETTINGS, 0, 0, settings());
-        frame(out, WINDOW_UPDATE, 0, 0, number(WINDOW_MAX - WINDOW_USUAL));
-        ByteArrayOutputStream headers = new ByteArrayOutputStream();
-        header(headers, ":method", "POST");
-        header(headers, ":scheme", endpoint.secure() ? "https" : "http");
-        header(headers, ":path", "/" + method);
-        header(headers, ":authority", endpoint.authority());
-        header(headers, "te", "trailers");
-        header(headers, "content-type", "application/grpc");
-        header(headers, "user-agent", "pdctl");
-        frame(out, HEADERS, END_HEADERS, 1, headers.toByteArray());
+        writeFrame(out, SETTINGS, 0, 0, settings());
+        writeFrame(out, WINDOW_UPDATE, 0, 0, int32(WINDOW_MAX - WINDOW_DEFAULT));
+        writeFrame(out, HEADERS, END_HEADERS, STREAM_ID, headers(endpoint, method));
         ByteArrayOutputStream data = new ByteArrayOutputStream();
         data.write(0);
-        data.write(number(message.length));
+        data.write(int32(message.length));
         data.write(message);
-        frame(out, DATA, END_STREAM, 1, data.toByteArray());
+        writeFrame(out, DATA, END_STREAM, STREAM_ID, data.toByteArray());
         return bytes.toByteArray();
     }
 
     private static byte[] settings() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeShort(NO_PUSH);
+        out.writeShort(SETTINGS_ENABLE_PUSH);
         out.writeInt(0);
-        out.writeShort(INITIAL_WINDOW);
+        out.writeShort(SETTINGS_INITIAL_WINDOW_SIZE);
         out.writeInt(WINDOW_MAX);
         return bytes.toByteArray();
     }
 
-    private static byte[] number(int value) {
-        return java.nio.ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
-    }
-
-    /** In full and never to be remembered; all these texts are shorter than 127 bytes. */
-    private static void header(ByteArrayOutputStream out, String name, String value)
-            throws IOException {
-        out.write(0);
-        for (String text : new String[] {name, value}) {
-            byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-            if (bytes.length >= Byte.MAX_VALUE) {
-                throw new IOException("the address is too long for gRPC");
-            }
-            out.write(bytes.length);
-            out.write(bytes);
+    private static byte[] headers(Endpoint endpoint, String method) throws IOException {
+        String[][] headers = {
+            {":method", "POST"},
+            {":scheme", endpoint.secure() ? "https" : "http"},
+            {":path", "/" + method},
+            {":authority", endpoint.authority()},
+            {"te", "trailers"},
+            {"content-type", "application/grpc"},
+            {"user-agent", "pdctl"},
+        };
+        // A dynamic table is of no use for a single request.
+        HPackEncoder hpack = new HPackEncoder(0, StandardCharsets.US_ASCII);
+        ByteArrayBuffer block = new ByteArrayBuffer(256);
+        for (String[] header : headers) {
+            hpack.encodeHeader(block, header[0], header[1], true);
         }
+        return block.toByteArray();
     }
 
-    private static void frame(DataOutputStream out, int type, int flags, int stream, byte[] body)
+    private static byte[] int32(int value) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
+    }
+
+    private static void writeFrame(
+            DataOutputStream out, int type, int flags, int stream, byte[] payload)
             throws IOException {
-        out.writeByte(body.length >> 16);
-        out.writeShort(body.length);
+        out.writeByte(payload.length >> 16);
+        out.writeShort(payload.length);
         out.writeByte(type);
         out.writeByte(flags);
         out.writeInt(stream);
-        out.write(body);
+        out.write(payload);
     }
 
-    private static byte[] answer(DataInputStream in, DataOutputStream out, long deadline)
-            throws IOException {
-        ByteArrayOutputStream data = new ByteArrayOutputStream();
-        while (true) {
+    /** Reads frames until the server ends the stream. */
+    private static GrpcResponse readResponse(Socket socket, long deadline) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        GrpcResponse response = new GrpcResponse();
+        boolean streamEnded = false;
+        // END_STREAM is set on a HEADERS frame even if CONTINUATION frames follow.
+        boolean headersEnded = true;
+        while (!streamEnded || !headersEnded) {
+            socket.setSoTimeout(Dial.millisTo(deadline));
+            Frame frame = Frame.read(in);
+            switch (frame.type()) {
+                case DATA -> {
+                    response.addData(frame.content());
+                    streamEnded = frame.has(END_STREAM);
+                }
+                case HEADERS, CONTINUATION -> {
+                    headersEnded = frame.has(END_HEADERS);
+                    response.addHeaders(frame.content(), headersEnded);
+                    streamEnded |= frame.type() == HEADERS && frame.has(END_STREAM);
+                }
+                default -> handleControlFrame(frame, socket);
+            }
+        }
+        return response;
+    }
+
+    private static void handleControlFrame(Frame frame, Socket socket) throws IOException {
+        switch (frame.type()) {
+            case SETTINGS, PING -> {
+                if (!frame.has(ACK)) {
+                    ByteArrayOutputStream ack = new ByteArrayOutputStream();
+                    byte[] payload = frame.type() == PING ? frame.payload() : new byte[0];
+                    writeFrame(new DataOutputStream(ack), frame.type(), ACK, 0, payload);
+                    ack.writeTo(socket.getOutputStream());
+                }
+            }
+            case RST_STREAM ->
+                    throw new IOException(
+                            "the server reset the stream with HTTP/2 error " + frame.int32(0));
+            case GO_AWAY -> {
+                // In a graceful shutdown, the server finishes the streams up to this id.
+                int lastStreamId = frame.int32(0) & Integer.MAX_VALUE;
+                if (lastStreamId < STREAM_ID || frame.int32(Integer.BYTES) != 0) {
+                    throw new IOException("the server closed the connection (GOAWAY)");
+                }
+            }
+            default -> {
+                // Other frames do not affect the response.
+            }
+        }
+    }
+
+    /** A received HTTP/2 frame. The stream id is dropped, because only one stream is open. */
+    private static final class Frame {
+        private final int type;
+        private final int flags;
+        private final byte[] payload;
+
+        private Frame(int type, int flags, byte[] payload) {
+            this.type = type;
+            this.flags = flags;
+            this.payload = payload;
+        }
+
+        static Frame read(DataInputStream in) throws IOException {
             int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+            if (length > FRAME_BYTES_MAX) {
+                throw malformed();
+            }
             int type = in.readUnsignedByte();
             int flags = in.readUnsignedByte();
-            in.readInt();
-            if (length > FRAME_MAX) {
-                throw new IOException("the answer is not HTTP/2");
-            }
-            byte[] body = in.readNBytes(length);
-            if (System.nanoTime() - deadline > 0) {
-                throw new SocketTimeoutException("the answer took too long");
-            }
-            boolean last = false;
-            switch (type) {
-                case DATA -> {
-                    int padding = (flags & PADDED) == 0 ? 0 : 1 + Byte.toUnsignedInt(body[0]);
-                    data.write(body, Math.min(padding, 1), length - padding);
-                    last = (flags & END_STREAM) != 0;
-                }
-                case HEADERS -> last = (flags & END_STREAM) != 0;
-                case SETTINGS, PING -> {
-                    if ((flags & ACK) == 0) {
-                        frame(out, type, ACK, 0, type == PING ? body : new byte[0]);
-                        out.flush();
-                    }
-                }
-                case RESET, GO_AWAY -> throw new IOException("the server broke off the call");
-                default -> {
-                    // Nothing else changes what comes.
-                }
-            }
-            if (last) {
-                return message(data.toByteArray());
-            }
+            in.skipNBytes(Integer.BYTES);
+            byte[] payload = new byte[length];
+            in.readFully(payload);
+            return new Frame(type, flags, payload);
         }
-    }
 
-    private static byte[] message(byte[] data) throws IOException {
-        if (data.length < MESSAGE_HEAD) {
-            return null;
+        int type() {
+            return type;
         }
-        int length = java.nio.ByteBuffer.wrap(data).getInt(1);
-        if (data[0] != 0 || length != data.length - MESSAGE_HEAD) {
-            throw new IOException("the answer is not one message");
+
+        byte[] payload() {
+            return payload;
         }
-        return java.util.Arrays.copyOfRange(data, MESSAGE_HEAD, data.length);
+
+        boolean has(int flag) {
+            return (flags & flag) != 0;
+        }
+
+        int int32(int offset) throws IOException {
+            if (offset + Integer.BYTES > payload.length) {
+                throw malformed();
+            }
+            return ByteBuffer.wrap(payload).getInt(offset);
+        }
+
+        /** Returns the data or header fragment, without padding and priority fields. */
+        byte[] content() throws IOException {
+            boolean padded = type != CONTINUATION && has(PADDED);
+            int from = (padded ? 1 : 0) + (type == HEADERS && has(PRIORITY) ? PRIORITY_BYTES : 0);
+            int padding = padded && payload.length > 0 ? Byte.toUnsignedInt(payload[0]) : 0;
+            if (from + padding > payload.length) {
+                throw malformed();
+            }
+            return Arrays.copyOfRange(payload, from, payload.length - padding);
+        }
+
+        private static IOException malformed() {
+            return new IOException("the response is not valid HTTP/2");
+        }
     }
 }

@@ -7,7 +7,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** An HTTP/1.1 answer as it comes: the status first, the rest is its body. */
+/**
+ * A streaming HTTP/1.1 response. The constructor reads the status and headers; the stream yields
+ * the body.
+ */
 final class HttpAnswer extends InputStream {
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final long UNTIL_CLOSED = Long.MAX_VALUE;
@@ -20,14 +23,14 @@ final class HttpAnswer extends InputStream {
     private int end;
     private final int status;
     private boolean chunked;
-    // Of the body, or of the chunk that is being read.
+    // The bytes remaining in the body, or in the current chunk.
     private long left = UNTIL_CLOSED;
 
     /**
-     * Reads all that comes before the body.
+     * Reads the status line and headers.
      *
-     * @param deadline of {@link System#nanoTime}, for the body too: one that trickles in would
-     *     never meet the time limit of a single read
+     * @param deadline a {@link System#nanoTime} value that also covers the body; a per-read timeout
+     *     would never expire on a slowly trickling body
      */
     HttpAnswer(Socket socket, long deadline) throws IOException {
         this.socket = socket;
@@ -35,7 +38,7 @@ final class HttpAnswer extends InputStream {
         this.deadline = deadline;
         int code = statusLine();
         while (code < 200) {
-            // "Go on" and its like come before the answer.
+            // Skip interim responses such as 100 Continue.
             headers();
             code = statusLine();
         }
@@ -54,11 +57,11 @@ final class HttpAnswer extends InputStream {
 
     private int statusLine() throws IOException {
         if (!fill()) {
-            throw new EOFException("the connection was closed without an answer");
+            throw new EOFException("connection closed without a response");
         }
         String line = line();
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
-            throw new IOException("the answer is not HTTP");
+            throw new IOException("the response is not HTTP");
         }
         return (int) number(line.substring(9, 12), 10);
     }
@@ -71,7 +74,7 @@ final class HttpAnswer extends InputStream {
                 case "content-length" -> left = number(value, 10);
                 case "transfer-encoding" -> chunked = value.equalsIgnoreCase("chunked");
                 default -> {
-                    // Nothing else says where the body ends.
+                    // Other headers do not affect the body length.
                 }
             }
         }
@@ -89,7 +92,7 @@ final class HttpAnswer extends InputStream {
             }
             line.append(new String(buffer, from, next - from, StandardCharsets.ISO_8859_1));
             if (line.length() > LINE_BYTES_MAX) {
-                throw new IOException("the answer is not HTTP");
+                throw new IOException("the response is not HTTP");
             }
             if (next < end) {
                 next++;
@@ -100,14 +103,17 @@ final class HttpAnswer extends InputStream {
         }
     }
 
-    /** The length of the next chunk; the last one has none, and lines behind it. */
+    /**
+     * Reads the size of the next chunk. After the final chunk of size 0, also consumes the
+     * trailers.
+     */
     private long chunk() throws IOException {
         String line = line();
         int semicolon = line.indexOf(';');
         long length = number((semicolon < 0 ? line : line.substring(0, semicolon)).strip(), 16);
         if (length == 0) {
             while (!line().isEmpty()) {
-                // No caller asks for what a server adds there.
+                // Discard the trailers.
             }
         }
         return length;
@@ -120,16 +126,16 @@ final class HttpAnswer extends InputStream {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // Reported below.
         }
-        throw new IOException("the answer is not HTTP");
+        throw new IOException("the response is not HTTP");
     }
 
     private static IOException ended() {
-        return new EOFException("the answer is not whole");
+        return new EOFException("the response is truncated");
     }
 
-    /** Whether there are bytes in the buffer; waits for some. */
+    /** Refills the buffer if it is empty, blocking for data. Returns false at end of stream. */
     private boolean fill() throws IOException {
         if (next == end) {
             socket.setSoTimeout(Dial.millisTo(deadline));

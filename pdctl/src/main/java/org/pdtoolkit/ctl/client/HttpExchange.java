@@ -8,11 +8,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One HTTP request and its answer. Loading the JDK's small client takes as long as all the rest of
- * a short command, its large one half a second; neither can do more of what PD needs.
+ * A minimal HTTP/1.1 client. The JDK's clients load too slowly: {@code HttpURLConnection} doubles
+ * the run time of a short command, and {@code HttpClient} takes half a second.
  *
- * <p>Each exchange has its own connection. A pooled one may be stale, and then nobody can tell
- * whether a write arrived.
+ * <p>Each request uses a new connection. If a pooled connection were stale, it would be unknown
+ * whether a write had arrived.
  */
 final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
@@ -24,8 +24,11 @@ final class HttpExchange {
     }
 
     /**
-     * @param reader takes the body of a good answer as it comes; {@code null} to keep it as text
-     * @param nanosMax how long it may take
+     * Sends a request and reads the response.
+     *
+     * @param reader streams the body of a successful response; {@code null} to return the body as a
+     *     string
+     * @param nanosMax the timeout in nanoseconds
      */
     Answer run(Endpoint endpoint, Request request, BodyReader reader, long nanosMax)
             throws IOException {
@@ -52,7 +55,7 @@ final class HttpExchange {
         head.append("\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
         if (!request.isRead()) {
-            // For the audit log.
+            // PD records the user name in its audit log.
             String user =
                     URLEncoder.encode(System.getProperty("user.name"), StandardCharsets.UTF_8);
             head.append("X-Caller-User: ").append(user).append("\r\n");
@@ -72,7 +75,7 @@ final class HttpExchange {
         return message.toByteArray();
     }
 
-    /** A blank or a newline would end the path and begin something else. */
+    /** Rejects a path with a space or control character, which would corrupt the request line. */
     private static String encoded(String path) {
         for (int i = 0; i < path.length(); i++) {
             if (path.charAt(i) <= ' ') {
@@ -90,7 +93,7 @@ final class HttpExchange {
                 n = in.read(buffer, 0, buffer.length)) {
             body.write(buffer, 0, n);
             if (body.size() > BODY_BYTES_MAX) {
-                throw new IOException("the answer is larger than 256 MiB");
+                throw new IOException("the response is larger than 256 MiB");
             }
         }
         return body.toString(StandardCharsets.UTF_8);

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * JSON as plain Java values: {@code Map} (in order), {@code List}, {@code String}, {@link Num},
- * {@code Boolean} and {@code null}. Loaded only by commands that look inside a body.
+ * JSON as plain Java values: {@code Map} (insertion-ordered), {@code List}, {@code String}, {@link
+ * Num}, {@code Boolean} and {@code null}. Only commands that parse a body load this class.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** A number with all its digits: PD's ids do not fit into a double. */
+    /** A number kept as text, because PD's ids do not fit into a double. */
     public record Num(String text) {
         @Override
         public String toString() {
@@ -35,16 +35,16 @@ public final class Json {
     private Json() {}
 
     /**
-     * Reads one document.
+     * Parses one JSON document.
      *
-     * @throws CtlException {@link ExitCode#FAILED} when the text is not JSON
+     * @throws CtlException with {@link ExitCode#FAILED} if the text is not JSON
      */
     public static Object parse(String text) {
         try (JsonParser parser = FACTORY.createParser(text)) {
             parser.nextToken();
             Object tree = value(parser);
             if (parser.nextToken() != null) {
-                throw notJson("something follows its first value", null);
+                throw notJson("unexpected data after the first value", null);
             }
             return tree;
         } catch (JsonProcessingException e) {
@@ -55,9 +55,9 @@ public final class Json {
     }
 
     /**
-     * Reads a document in the notation of another factory than JSON's.
+     * Parses a document in another format, such as TOML, with the given Jackson factory.
      *
-     * @throws IOException when it is none
+     * @throws IOException if the document is malformed
      */
     public static Object read(String text, JsonFactory notation) throws IOException {
         try (JsonParser parser = notation.createParser(text)) {
@@ -68,15 +68,15 @@ public final class Json {
     private static CtlException notJson(String why, Throwable cause) {
         return new CtlException(
                 ExitCode.FAILED,
-                "the answer is not the JSON that PD sends: " + why,
-                "is there a PD at this address? -o raw shows the answer as it came",
+                "the response is not valid JSON: " + why,
+                "check that this address is a PD; -o raw prints the response unparsed",
                 cause);
     }
 
     private static Object value(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == null) {
-            throw notJson("it is empty", null);
+            throw notJson("the input is empty", null);
         }
         return switch (token) {
             case START_OBJECT -> object(parser);
@@ -107,23 +107,26 @@ public final class Json {
         return list;
     }
 
-    /** The named member of an object; {@code null} when absent or when the value is no object. */
+    /**
+     * Returns a field of an object, or {@code null} if the field is absent or the tree is not an
+     * object.
+     */
     public static Object field(Object tree, String name) {
         return tree instanceof Map<?, ?> map ? map.get(name) : null;
     }
 
-    /** The named member as text; empty when absent. */
+    /** Returns a field as a string, or an empty string if it is absent. */
     public static String text(Object tree, String name) {
         Object value = field(tree, name);
         return value == null ? "" : value.toString();
     }
 
-    /** The named member as a list; empty when absent or when it is something else. */
+    /** Returns a field as a list, or an empty list if it is absent or not a list. */
     public static List<?> list(Object tree, String name) {
         return field(tree, name) instanceof List<?> list ? list : List.of();
     }
 
-    /** Indented by two blanks as PD does, ending in one newline. */
+    /** Formats with an indent of two spaces, like PD, and a trailing newline. */
     public static String pretty(Object tree) {
         DefaultIndenter indenter = new DefaultIndenter("  ", "\n");
         Separators separators =
@@ -138,12 +141,12 @@ public final class Json {
         return text(tree, FACTORY, printer) + "\n";
     }
 
-    /** On one line, without a newline. */
+    /** Formats on one line, without a trailing newline. */
     public static String compact(Object tree) {
         return text(tree, FACTORY, null);
     }
 
-    /** In the notation of another factory than JSON's. */
+    /** Formats in another format, such as YAML, with the given Jackson factory. */
     public static String text(Object tree, JsonFactory notation) {
         return text(tree, notation, null);
     }

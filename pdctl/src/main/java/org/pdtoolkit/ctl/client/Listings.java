@@ -2,9 +2,12 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.Locale;
 
-/** Which command shows the things that PD speaks of, for a user who named one that there is not. */
+/**
+ * Suggests the command that lists the kind of object mentioned in a PD error, such as "store not
+ * found".
+ */
 final class Listings {
-    /** Words of PD's refusals; the first that fits counts. */
+    /** Pairs of a keyword in PD's error message and the listing command. The first match wins. */
     private static final String[][] BY_WORD = {
         {"meta-service", "meta-service-group list"},
         {"keyspace", "keyspace list"},
@@ -23,14 +26,15 @@ final class Listings {
     private Listings() {}
 
     /**
-     * @param said by PD
-     * @return a next step; empty when nothing fits
+     * Returns the hint for an error, or an empty string if no keyword matches.
+     *
+     * @param said PD's error message
      */
     static String hint(String said) {
         String text = said.toLowerCase(Locale.ROOT);
         for (String[] row : BY_WORD) {
             if (text.contains(row[0])) {
-                return "'pdctl " + row[1] + "' shows what there is";
+                return "run 'pdctl " + row[1] + "' to see what exists";
             }
         }
         return "";

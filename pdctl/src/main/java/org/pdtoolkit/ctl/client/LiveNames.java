@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What things are called, read from a running cluster. */
+/** Reads completion candidates, such as store ids and scheduler names, from a running cluster. */
 public final class LiveNames {
     private static final String API = "/pd/api/";
     private static final String REGIONS = "v1/regions/key?key=&limit=50";
     private static final String KEYSPACES = "v2/keyspaces";
 
     /**
-     * Where names stand in an answer.
+     * The location of candidates in a response.
      *
-     * @param path of the page
-     * @param steps fields that lead to the names; an empty one goes into each item of a list
+     * @param path the endpoint
+     * @param steps the JSON fields that lead to the values; an empty step iterates over a list
      */
     private record Place(String path, String... steps) {}
 
@@ -52,9 +52,9 @@ public final class LiveNames {
     private LiveNames() {}
 
     /**
-     * Names of one kind, each once.
+     * Returns the distinct candidates of one kind.
      *
-     * @param kind as completion calls it: {@code stores}, {@code keyspaces}
+     * @param kind the completion source, such as {@code stores} or {@code keyspaces}
      */
     public static List<String> read(String kind, PdClient client) {
         Set<String> names = new LinkedHashSet<>();
@@ -90,13 +90,13 @@ public final class LiveNames {
         return new ArrayList<>(names);
     }
 
-    /** Names of the schedulers that run. */
+    /** Returns the names of the running schedulers. */
     public static List<String> schedulers(PdClient client) {
         return read("schedulers", client);
     }
 
     private static Object tree(PdClient client, String path) {
-        return Json.parse(client.get("get names", API + path).body());
+        return Json.parse(client.get("get completion candidates", API + path).body());
     }
 
     private static void collect(Object tree, String[] steps, int step, Set<String> names) {

@@ -4,24 +4,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The member list of a cluster, as {@code GET /pd/api/v1/members} tells it.
+ * The member list returned by {@code GET /pd/api/v1/members}.
  *
- * @param clusterId unsigned decimal
- * @param members in PD's order
- * @param leader name of the PD leader; empty when there is none
- * @param etcdLeader name of the Raft leader; empty when there is none
+ * @param clusterId the cluster id as an unsigned decimal
+ * @param members the members in PD's order
+ * @param leader the name of the PD leader; empty if there is none
+ * @param etcdLeader the name of the Raft leader; empty if there is none
  */
 public record Members(String clusterId, List<Member> members, String leader, String etcdLeader) {
 
-    /** Where the list is served. */
+    /** The endpoint of the member list. */
     public static final String PATH = "/pd/api/v1/members";
 
     /**
-     * One member.
+     * A PD member.
      *
-     * @param name empty for a member that never started
-     * @param id unsigned decimal
-     * @param leaderPriority larger is preferred; 0 when never set
+     * @param name empty if the member has never started
+     * @param id the member id as an unsigned decimal
+     * @param leaderPriority higher values are preferred as leader; 0 if unset
      */
     public record Member(
             String name, String id, List<String> clientUrls, long leaderPriority, String version) {}
@@ -30,7 +30,7 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         members = List.copyOf(members);
     }
 
-    /** Reads the body of {@link #PATH}. */
+    /** Parses a response of {@link #PATH}. */
     public static Members parse(String body) {
         Object tree = Json.parse(body);
         List<Member> members = new ArrayList<>();
@@ -61,12 +61,13 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         try {
             return text.isEmpty() ? 0 : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            // Only a comparison hint hangs on it; a strange value must not hide the member list.
+            // The priority is only used for a hint, so a malformed value should not fail the
+            // command.
             return 0;
         }
     }
 
-    /** The names of the started members, in PD's order. */
+    /** Returns the names of the started members, in PD's order. */
     public List<String> names() {
         List<String> names = new ArrayList<>();
         for (Member member : members) {
@@ -77,7 +78,7 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         return names;
     }
 
-    /** The priority of the named member; 0 when it is unknown. */
+    /** Returns the leader priority of a member, or 0 if the member is unknown. */
     public long priorityOf(String name) {
         for (Member member : members) {
             if (member.name().equals(name)) {

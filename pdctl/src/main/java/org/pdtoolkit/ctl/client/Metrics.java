@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The metrics of one member, as Prometheus reads them.
+ * The metrics of one member in the Prometheus text format.
  *
- * @param lines without comments
+ * @param lines the sample lines, without comments
  */
 public record Metrics(List<String> lines) {
-    /** Asks a member for its own. */
+    /** Reads the metrics of the member that the client connects to. */
     public static Metrics read(PdClient client) {
         List<String> lines = new ArrayList<>();
         for (String line : client.getLocal("get the metrics", "/metrics").body().split("\n")) {
@@ -21,10 +21,10 @@ public record Metrics(List<String> lines) {
     }
 
     /**
-     * The sum over all labels.
+     * Sums a metric over all matching series.
      *
-     * @param with what must be among the labels; may be empty
-     * @return below 0 when there is no such metric
+     * @param with a substring that the series must contain; may be empty
+     * @return the sum, or a negative number if no series matches
      */
     public double sum(String name, String with) {
         double sum = -1;
@@ -37,7 +37,10 @@ public record Metrics(List<String> lines) {
         return sum;
     }
 
-    /** An upper bound of what this share of the observations stays below; below 0 without any. */
+    /**
+     * Returns the upper bound of the histogram bucket that holds the quantile, or a negative number
+     * if there are no observations.
+     */
     public double quantile(String histogram, double share) {
         double wanted = sum(histogram + "_count", "") * share;
         if (wanted <= 0) {

@@ -5,18 +5,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Reads at the same time, each on a thread of its own: who needs all answers waits for the slowest
- * one instead of for one after the other.
+ * Runs several GET requests concurrently, one thread each, so that the total time is that of the
+ * slowest request.
  *
- * <p>Thread: one that runs commands. Cancelling the command cancels all reads.
+ * <p>Used by the thread that runs commands. Cancelling the command cancels all requests.
  */
 final class ParallelReads implements Closeable {
     private final Map<String, Read> reads = new HashMap<>();
 
     /**
-     * Asks at once.
+     * Starts all requests.
      *
-     * @param deeds what each path is asked for, as for {@link PdClient#get}
+     * @param deeds maps each path to its action for error messages, as in {@link PdClient#get}
      */
     ParallelReads(PdClient client, Map<String, String> deeds) {
         deeds.forEach((path, what) -> reads.put(path, new Read(client.beside(), what, path)));
@@ -24,7 +24,7 @@ final class ParallelReads implements Closeable {
     }
 
     /**
-     * The JSON of an answer, when it has come.
+     * Waits for the response of a path and returns its JSON.
      *
      * @throws CtlException as {@link PdClient#get} does
      */
@@ -43,13 +43,13 @@ final class ParallelReads implements Closeable {
         return Json.parse(read.body);
     }
 
-    /** Breaks off what has not been answered. */
+    /** Cancels the requests that are still pending. */
     @Override
     public void close() {
         reads.values().forEach(read -> read.cancellation.cancel());
     }
 
-    /** Joining its thread makes the outcome visible. */
+    /** One request. Its result is safe to read after its thread has been joined. */
     private static final class Read {
         private final Cancellation cancellation = new Cancellation();
         private final Thread thread;

@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks the members of one cluster, in order, until one answers.
+ * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds.
  *
- * <p>A read goes on to the next member after any failure that another member might not have; a
- * write goes on only when nothing of it was sent, so nothing is ever done twice.
+ * <p>A read fails over after any failure that may be specific to a member. A write fails over only
+ * if it was never sent, so it is applied at most once.
  *
- * <p>Thread: one caller at a time, which its {@link Cancellation} breaks off.
+ * <p>Not thread-safe. The caller's {@link Cancellation} aborts a request.
  */
 public final class PdClient {
     private static final long FIRST_PAUSE_MILLIS = 100;
@@ -20,7 +20,8 @@ public final class PdClient {
 
     private final Connection connection;
     private final HttpExchange exchange;
-    // The member that answered last is asked first next time: a dead one costs its delay once.
+    // The index of the member that responded last. It is tried first, so a dead member delays only
+    // one request.
     private int first;
     private int changes;
     private Runnable onWait;
@@ -35,7 +36,10 @@ public final class PdClient {
         this.exchange = exchange;
     }
 
-    /** One for another thread. It waits for a leader as this one does, which tells of it. */
+    /**
+     * Returns a copy for another thread. The copy also waits for a leader, but prints no note about
+     * it.
+     */
     PdClient beside() {
         PdClient other = new PdClient(connection, exchange);
         other.first = first;
@@ -48,48 +52,51 @@ public final class PdClient {
     }
 
     /**
-     * Reads.
+     * Sends a GET request.
      *
-     * @param what the deed for messages, an infinitive such as "get the members"
-     * @throws CtlException when no member carried it out
+     * @param what the action for error messages, such as "get the members"
+     * @throws CtlException if the request fails
      */
     public Answer get(String what, String path) {
         return call(new Request(what, "GET", path, null));
     }
 
-    /** Reads from the member asked itself, even when it is no leader. */
+    /**
+     * Sends a GET request that a follower handles itself instead of forwarding it to the leader.
+     */
     public Answer getLocal(String what, String path) {
         return call(new Request(what, "GET", path, null).local());
     }
 
     /**
-     * Writes, at most once.
+     * Sends a POST request, at most once.
      *
      * @param json the body, or {@code null} for none
-     * @throws CtlException {@link ExitCode#UNKNOWN_OUTCOME} when it was sent and not answered
+     * @throws CtlException with {@link ExitCode#UNKNOWN_OUTCOME} if the request was sent but got no
+     *     response
      */
     public Answer post(String what, String path, String json) {
         return call(new Request(what, "POST", path, json));
     }
 
-    /** Removes, at most once, as {@link #post} does. */
+    /** Sends a DELETE request, at most once like {@link #post}. */
     public Answer delete(String what, String path) {
         return delete(what, path, null);
     }
 
-    /** Removes what {@code json} names, at most once. */
+    /** Sends a DELETE request with a JSON body, at most once. */
     public Answer delete(String what, String path, String json) {
         return call(new Request(what, "DELETE", path, json));
     }
 
-    /** Reads an answer that may be large, as it comes. */
+    /** Sends a GET request and streams the response, which may be large. */
     public void read(String what, String path, BodyReader reader) {
         call(new Request(what, "GET", path, null), reader);
     }
 
     /**
-     * While the leadership changes hands no member can answer, but soon somebody will: reads are
-     * tried again within the time limit, with this told once when it takes more than a moment.
+     * Makes reads retry until the timeout while the cluster has no leader. {@code onWait} runs once
+     * per request if the first retry fails too.
      */
     public PdClient waitingForLeader(Runnable onWait) {
         this.onWait = onWait;
@@ -97,15 +104,18 @@ public final class PdClient {
     }
 
     /**
-     * Any other call; one that is no read is made at most once.
+     * Sends any request. A write is sent at most once.
      *
-     * @throws CtlException when no member carried it out
+     * @throws CtlException if the request fails
      */
     public Answer call(Request request) {
         return call(request, null);
     }
 
-    /** The first request that would change something goes to this instead of PD. */
+    /**
+     * Enables dry-run mode: the first write is passed to the consumer instead of being sent. Null
+     * disables it.
+     */
     public PdClient rehearsing(Consumer<Request> instead) {
         this.rehearsal = instead;
         return this;
@@ -114,7 +124,7 @@ public final class PdClient {
     private Answer call(Request request, BodyReader reader) {
         if (rehearsal != null && !request.isRead()) {
             rehearsal.accept(request);
-            // What comes behind it depends on an answer that there is none of.
+            // Dry run: stop here, because later requests need this response.
             throw CtlException.told(ExitCode.OK);
         }
         long start = System.nanoTime();
@@ -130,7 +140,7 @@ public final class PdClient {
             }
             CtlException failure = Failures.report(request, failures);
             if (told && failure.exit() == ExitCode.UNKNOWN_OUTCOME) {
-                // The time ran out in the middle of one more try; there is still no leader.
+                // A retry timed out. Report the missing leader, which is the real cause.
                 throw leaderless;
             }
             leaderless = failure;
@@ -147,7 +157,7 @@ public final class PdClient {
         }
     }
 
-    /** Asks each member once; {@code null} when none carried it out. */
+    /** Tries each member once. Returns {@code null} and fills {@code failures} if none succeeds. */
     private Answer round(
             Request request, BodyReader reader, long nanosMax, List<Failures.Failure> failures) {
         int count = connection.endpoints().size();
@@ -173,7 +183,8 @@ public final class PdClient {
                 failure = Failures.notSent(endpoint, e.getCause());
                 next = true;
             } catch (IOException | RuntimeException e) {
-                // Closing a connection under its reader may surface as any exception of the JDK.
+                // Cancelling closes the socket during a read, which the JDK may report as any
+                // exception.
                 Cancellation.check();
                 if (e instanceof RuntimeException unexpected) {
                     throw unexpected;
@@ -189,15 +200,15 @@ public final class PdClient {
         return null;
     }
 
-    /** How many writes were carried out so far. */
+    /** Returns the number of successful writes so far. */
     public int changes() {
         return changes;
     }
 
     /**
-     * Waits between two looks at the cluster.
+     * Sleeps between two polls.
      *
-     * @throws CtlException {@link ExitCode#INTERRUPTED} when cancelled meanwhile
+     * @throws CtlException with {@link ExitCode#INTERRUPTED} if cancelled during the sleep
      */
     public void pause(long millis) {
         Cancellation.pause(millis);

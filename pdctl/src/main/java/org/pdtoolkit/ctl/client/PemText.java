@@ -17,8 +17,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Certificates and keys in a PEM file, whatever stands around them. Java reads keys as PKCS #8
- * only; the older forms that openssl, cfssl and TiUP write are put into it.
+ * Extracts certificates and keys from a PEM file, ignoring surrounding text. Java only reads PKCS
+ * #8 keys, so the PKCS #1 and SEC 1 keys written by openssl, cfssl and TiUP are converted.
  */
 final class PemText {
     private static final String BEGIN = "-----BEGIN ";
@@ -26,12 +26,12 @@ final class PemText {
     private static final int OCTETS = 0x04;
     private static final int OBJECT_ID = 0x06;
 
-    /** Of a SEC 1 key: the curve it is on. */
+    /** The DER tag of the curve parameters in a SEC 1 key. */
     private static final int CURVE = 0xA0;
 
     private static final byte[] VERSION = {2, 1, 0};
 
-    /** The algorithms rsaEncryption, without parameters, and ecPublicKey. */
+    /** The DER algorithm identifier of rsaEncryption. {@link #EC} is the OID of ecPublicKey. */
     private static final byte[] RSA = {
         0x30, 13, 6, 9, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 13, 1, 1, 1, 5, 0
     };
@@ -54,7 +54,7 @@ final class PemText {
         return text.contains(BEGIN + "ENCRYPTED PRIVATE KEY") || text.contains("4,ENCRYPTED");
     }
 
-    /** All blocks of a kind, decoded. */
+    /** Returns the decoded contents of all PEM blocks of the given type. */
     private List<byte[]> blocks(String kind) {
         List<byte[]> blocks = new ArrayList<>();
         String begin = BEGIN + kind + "-----";
@@ -77,7 +77,7 @@ final class PemText {
         return certificates;
     }
 
-    /** The private key; {@code null} if there is none that can be read. */
+    /** Returns the private key, or {@code null} if the file has no readable key. */
     PrivateKey privateKey() throws GeneralSecurityException {
         try {
             for (byte[] der : blocks("PRIVATE KEY")) {
@@ -91,7 +91,7 @@ final class PemText {
                 return fromPkcs8(der(SEQUENCE, VERSION, algorithm, der(OCTETS, der)));
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // Not base64, or cut off.
+            // The block is not valid base64 or is truncated.
             return null;
         }
         return null;
@@ -103,14 +103,14 @@ final class PemText {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (InvalidKeySpecException e) {
-                // Each algorithm knows only its own keys; try the next.
+                // The key belongs to another algorithm; try the next one.
                 continue;
             }
         }
         return null;
     }
 
-    /** It stands in the key itself, or in a block of its own. */
+    /** Returns the curve OID, taken from the key itself or from a separate EC PARAMETERS block. */
     private byte[] curve(byte[] key) {
         int at = contentOf(key, 0);
         while (at < key.length) {
@@ -124,7 +124,9 @@ final class PemText {
         return blocks("EC PARAMETERS").get(0);
     }
 
-    /** Where the value at {@code at} has its content: behind its tag and its length. */
+    /**
+     * Returns the offset of the content of the DER value at {@code at}, after its tag and length.
+     */
     private static int contentOf(byte[] der, int at) {
         return at + 2 + (der[at + 1] < 0 ? der[at + 1] & 0x7F : 0);
     }
@@ -147,7 +149,7 @@ final class PemText {
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
-        // The length in as few bytes as possible; two are enough for any key.
+        // DER requires the shortest length encoding. Two bytes are enough for any key.
         if (content.size() > 0xFF) {
             out.write(0x82);
             out.write(content.size() >>> 8);

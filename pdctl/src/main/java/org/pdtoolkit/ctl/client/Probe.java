@@ -10,20 +10,22 @@ import java.time.Instant;
 import javax.net.ssl.HttpsURLConnection;
 
 /**
- * What one exchange with a member tells besides its answer.
+ * The clock skew and certificate expiry of a member, measured with one ping.
  *
- * @param skewMillis how far its clock is ahead of ours, to about half a second
- * @param certifiedUntil when the first certificate of its chain ends; {@code null} without TLS
+ * @param skewMillis how far the member's clock is ahead of the local clock, accurate to about 500
+ *     ms
+ * @param certifiedUntil the earliest expiry in the member's certificate chain; {@code null} without
+ *     TLS
  */
 public record Probe(long skewMillis, Instant certifiedUntil) {
     private static final int MILLIS_MAX = 3_000;
-    // HTTP tells the time in whole seconds, rounded down.
+    // Compensates for the HTTP Date header, which is rounded down to whole seconds.
     private static final long HALF_SECOND = 500;
 
     /**
-     * Asks a member.
+     * Probes a member.
      *
-     * @throws IOException when it does not answer
+     * @throws IOException if the member does not respond
      */
     public static Probe of(Endpoint endpoint, Connection connection) throws IOException {
         Cancellation.check();
@@ -48,7 +50,8 @@ public record Probe(long skewMillis, Instant certifiedUntil) {
             }
             return new Probe(date == 0 ? 0 : date + HALF_SECOND - middle, until);
         } catch (IOException | RuntimeException e) {
-            // Closing a connection under its reader may surface as any exception of the JDK.
+            // Cancelling closes the socket during a read, which the JDK may report as any
+            // exception.
             Cancellation.check();
             throw e;
         } finally {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A message of Protocol Buffers by the numbers of its fields, without their names and types. */
+/** A schemaless protobuf message whose fields are accessed by number. */
 public final class ProtoMessage {
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
@@ -17,16 +17,18 @@ public final class ProtoMessage {
     private static final int SEVEN_BITS = 0x7f;
     private static final int MORE = 0x80;
 
-    /** Numbers as {@code Long}, all else as {@code byte[]}. */
+    /**
+     * The values by field number: varints as {@code Long}, all other wire types as {@code byte[]}.
+     */
     private final Map<Integer, List<Object>> fields = new TreeMap<>();
 
-    /** An empty one, to be filled. */
+    /** Creates an empty message. */
     public ProtoMessage() {}
 
     /**
-     * Reads one.
+     * Parses a message.
      *
-     * @throws CtlException when the bytes are none
+     * @throws CtlException if the bytes are malformed
      */
     public ProtoMessage(byte[] bytes) {
         int[] at = {0};
@@ -39,13 +41,13 @@ public final class ProtoMessage {
                             case FIXED64 -> part(bytes, at, Long.BYTES);
                             case BYTES -> part(bytes, at, (int) varint(bytes, at));
                             case FIXED32 -> part(bytes, at, Integer.BYTES);
-                            default -> throw new IndexOutOfBoundsException("type of a field");
+                            default -> throw new IndexOutOfBoundsException("unknown wire type");
                         };
                 add(tag >>> TYPE_BITS, value);
             }
         } catch (IndexOutOfBoundsException e) {
             throw new CtlException(
-                    ExitCode.FAILED, "the answer is not the message that PD sends", "", e);
+                    ExitCode.FAILED, "the response is not a valid protobuf message", "", e);
         }
     }
 
@@ -58,7 +60,7 @@ public final class ProtoMessage {
                 return value;
             }
         }
-        throw new IndexOutOfBoundsException("a number without end");
+        throw new IndexOutOfBoundsException("varint is too long");
     }
 
     private static byte[] part(byte[] bytes, int[] at, int length) {
@@ -73,29 +75,29 @@ public final class ProtoMessage {
         return this;
     }
 
-    /** Adds a number or a truth. */
+    /** Adds an integer or boolean field. */
     public ProtoMessage with(int field, long value) {
         return add(field, value);
     }
 
-    /** Adds a message. */
+    /** Adds a nested message field. */
     public ProtoMessage with(int field, ProtoMessage value) {
         return add(field, value.bytes());
     }
 
-    /** The number in a field; 0 when it is absent. */
+    /** Returns an integer field, or 0 if it is absent. */
     public long number(int field) {
         Object value = last(field);
         return value instanceof Long number ? number : 0;
     }
 
-    /** The text in a field; empty when it is absent. */
+    /** Returns a string field, or an empty string if it is absent. */
     public String text(int field) {
         Object value = last(field);
         return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.UTF_8) : "";
     }
 
-    /** The message in a field; an empty one when it is absent. */
+    /** Returns a nested message, or an empty message if the field is absent. */
     public ProtoMessage message(int field) {
         Object value = last(field);
         return value instanceof byte[] bytes ? new ProtoMessage(bytes) : new ProtoMessage();
@@ -106,7 +108,7 @@ public final class ProtoMessage {
         return values == null ? null : values.get(values.size() - 1);
     }
 
-    /** The messages of a repeated field. */
+    /** Returns the messages of a repeated field. */
     public List<ProtoMessage> messages(int field) {
         List<ProtoMessage> messages = new ArrayList<>();
         for (Object value : fields.getOrDefault(field, List.of())) {

@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a picture of all regions needs to know of one. The answer for a large cluster takes hundreds
- * of megabytes, so it is read as it comes and the rest of it is dropped.
+ * The fields of a region that {@code region map} needs. The region list of a large cluster is
+ * hundreds of megabytes, so it is streamed and other fields are dropped.
  *
  * @param startKey upper-case hex; empty for the first region
- * @param sizeMib as its leader estimates it
- * @param flowBytes written and read since the report before the last
- * @param leaderStore 0 when no peer leads it
- * @param stores where its peers are, the leader's included
+ * @param sizeMib the approximate size reported by the leader
+ * @param flowBytes bytes written and read in the last heartbeat interval
+ * @param leaderStore the leader's store id; 0 if the region has no leader
+ * @param stores the store ids of all peers, including the leader
  */
 public record RegionFacts(
         String startKey, long sizeMib, long flowBytes, long leaderStore, List<Long> stores) {
 
-    /** All regions, in the order of their keys. */
+    /** Reads all regions, sorted by start key. */
     public static List<RegionFacts> readAll(PdClient client) {
         List<RegionFacts> regions = new ArrayList<>();
-        // A million regions lie on few combinations of stores.
+        // Share the store lists: even a million regions use only a few store combinations.
         Map<List<Long>, List<Long>> combinations = new HashMap<>();
         client.read(
                 "get the regions",

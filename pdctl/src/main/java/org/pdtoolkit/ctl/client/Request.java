@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One call.
+ * An HTTP request to PD.
  *
- * @param what the deed for messages, an infinitive such as "get the members"
- * @param path starts with a slash, already percent-encoded
- * @param body JSON, unless a header says otherwise; {@code null} for none
- * @param headers beside those that every request has
+ * @param what the action for error messages, such as "get the members"
+ * @param path starts with a slash and is already percent-encoded
+ * @param body JSON unless a Content-Type header is set; {@code null} for no body
+ * @param headers headers in addition to the standard ones
  */
 public record Request(
         String what, String method, String path, String body, Map<String, String> headers) {
@@ -21,14 +21,14 @@ public record Request(
         this(what, method, path, body, Map.of());
     }
 
-    /** The same with one more header. */
+    /** Returns a copy with one more header. */
     public Request with(String name, String value) {
         Map<String, String> all = new TreeMap<>(headers);
         all.put(name, value);
         return new Request(what, method, path, body, all);
     }
 
-    /** The same, answered by the member asked even when it is no leader. */
+    /** Returns a copy that a follower handles itself instead of forwarding it to the leader. */
     public Request local() {
         return with("PD-Allow-follower-handle", "true");
     }

@@ -19,15 +19,20 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Turns the PEM files of {@code --cacert --cert --key} into a TLS client. */
+/**
+ * Builds an {@code SSLContext} from the PEM files of {@code --cacert}, {@code --cert} and {@code
+ * --key}.
+ */
 final class TlsFiles {
     private static final char[] NO_PASSWORD = new char[0];
 
     private TlsFiles() {}
 
     /**
-     * @throws CtlException {@link ExitCode#CANNOT_CONNECT} when a file is missing or not what its
-     *     option expects, {@link ExitCode#PERMISSION} when the key is open to everybody
+     * Creates the TLS context for a connection.
+     *
+     * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if a file is missing or invalid, or
+     *     with {@link ExitCode#PERMISSION} if the key is world-readable
      */
     static SSLContext context(Connection connection) {
         if (connection.cert().isEmpty() != connection.key().isEmpty()) {
@@ -51,7 +56,7 @@ final class TlsFiles {
             throw new CtlException(
                     ExitCode.CANNOT_CONNECT,
                     "cannot set up TLS: " + e.getMessage(),
-                    "--debug shows the cause",
+                    "run with --debug to see the cause",
                     e);
         }
     }
@@ -77,8 +82,8 @@ final class TlsFiles {
             throw bad(
                     "--key",
                     keyFile,
-                    "does not belong to the certificate",
-                    "pass the key that belongs to " + certFile);
+                    "does not match the certificate",
+                    "pass the private key of " + certFile);
         }
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
@@ -114,12 +119,12 @@ final class TlsFiles {
                 return certificates;
             }
         } catch (CertificateException | IllegalArgumentException e) {
-            // Said below: it holds none that can be read.
+            // Reported below as a file without a certificate.
         }
         throw bad(
                 option,
                 file,
-                "holds no certificate",
+                "contains no certificate",
                 "expected a PEM file with a BEGIN CERTIFICATE line");
     }
 
@@ -138,7 +143,7 @@ final class TlsFiles {
             throw bad(
                     "--key",
                     file,
-                    "holds no private key that can be read",
+                    "contains no readable private key",
                     "expected a PEM file with a BEGIN PRIVATE KEY line and an RSA, EC or Ed25519"
                             + " key");
         }
@@ -150,11 +155,11 @@ final class TlsFiles {
             if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
                 throw new CtlException(
                         ExitCode.PERMISSION,
-                        "--key " + file + " can be read by every user of this machine",
+                        "--key " + file + " is readable by all users",
                         "chmod 600 " + file);
             }
         } catch (IOException | UnsupportedOperationException e) {
-            // A file system without these permissions cannot be judged by them.
+            // Skip the check on a file system without POSIX permissions.
         }
     }
 
@@ -167,7 +172,7 @@ final class TlsFiles {
             throw new CtlException(
                     ExitCode.CANNOT_CONNECT,
                     option + " " + file + " cannot be read",
-                    "check that it is a file and that you may read it",
+                    "check that it is a readable file",
                     e);
         }
     }

@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.List;
 
-/** How many timestamps the PD leader gives out, from what it counts in its metrics. */
+/** Measures the TSO allocation rate from the PD leader's metrics. */
 public final class TsoMeter {
     private static final double NANOS = 1e9;
 
@@ -12,16 +12,18 @@ public final class TsoMeter {
     private long countedAtNanos;
 
     /**
-     * @param connection the way to the cluster; its addresses are replaced by the leader's
+     * Creates a meter.
+     *
+     * @param connection the connection settings; its endpoints are replaced by the leader's
      */
     public TsoMeter(Connection connection) {
         this.connection = connection;
     }
 
     /**
-     * Timestamps a second since the last call; below 0 when that is not known.
+     * Returns the timestamps per second since the previous call, or a negative number if unknown.
      *
-     * @param leaderUrls client URLs of the PD leader
+     * @param leaderUrls the client URLs of the PD leader
      */
     public double rate(List<String> leaderUrls) {
         List<Endpoint> leader = Endpoint.parseList(String.join(",", leaderUrls));

@@ -1,7 +1,8 @@
 /**
- * Talks to a PD: addresses, TLS files, one HTTP exchange, and what its failures mean to a caller.
+ * The HTTP and gRPC clients for PD: addresses, TLS, requests, and the mapping of failures to exit
+ * codes.
  *
- * <p>Imports nothing of pdctl and nothing beyond the JDK and jackson-core. Start reading at {@link
+ * <p>Depends only on the JDK, jackson-core and, for gRPC, an HPACK codec. Start with {@link
  * org.pdtoolkit.ctl.client.PdClient}.
  */
 package org.pdtoolkit.ctl.client;

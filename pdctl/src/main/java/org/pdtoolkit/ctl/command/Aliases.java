@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Words;
 
-/** Words of the user's own for longer lines. A command is never hidden by one. */
+/** Expands user-defined aliases. An alias never overrides a built-in command. */
 final class Aliases {
     private Aliases() {}
 
-    /** The words with an alias in the place of a command replaced, once. */
+    /** Replaces an alias in the command position with its expansion. Expansion is not recursive. */
     static String[] expanded(String[] words, Map<String, String> aliases) {
         int first = CommandTree.firstWord(words);
         if (first < 0 || CommandTree.NOUNS.contains(words[first])) {

@@ -11,14 +11,14 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 
-/** Runs one command line: parse, act, and turn every failure into a message and an exit code. */
+/** Parses and runs a command line, and turns every failure into a message and an exit code. */
 public final class CommandRunner implements Session.Runner {
 
     /**
-     * What the first line of the process asks for.
+     * The startup options from the process's command line.
      *
-     * @param file the script to run; {@code null} for none
-     * @param command whether there is a command to run
+     * @param file the script to run, or {@code null}
+     * @param command whether the command line names a command
      */
     public record Start(
             Settings settings,
@@ -27,7 +27,7 @@ public final class CommandRunner implements Session.Runner {
             boolean continueOnError,
             boolean interactive) {}
 
-    /** Runs the command line of the process; never throws. */
+    /** Runs the process's command line. Never throws. */
     public static ExitCode start(Console console, String[] words, Starter starter) {
         Session session = new Session(new CommandRunner(), console, Settings.BUILT_IN);
         try {
@@ -50,8 +50,8 @@ public final class CommandRunner implements Session.Runner {
             }
             if (start.file() != null) {
                 throw CtlException.usage(
-                        "-f runs the lines of a file; it cannot stand beside a command",
-                        "drop -f, or put the command into the file");
+                        "-f cannot be combined with a command",
+                        "omit -f, or move the command into the file");
             }
             line.action().run(new Invocation(session, start.settings(), line));
             return ExitCode.OK;
@@ -62,12 +62,12 @@ public final class CommandRunner implements Session.Runner {
         }
     }
 
-    /** Runs a process that was given no command: the shell or a script. */
+    /** Runs the shell or a script when the command line names no command. */
     public interface Starter {
         ExitCode run(Session session, Start start);
     }
 
-    /** Splits one line of a shell or a script and runs it. */
+    /** Splits one line of the shell or a script into words and runs it. */
     @Override
     public ExitCode run(Session session, String line) {
         try {
@@ -78,7 +78,7 @@ public final class CommandRunner implements Session.Runner {
         }
     }
 
-    /** Runs the words of one line. */
+    /** Runs a command that is already split into words. */
     @Override
     public ExitCode run(Session session, String[] words) {
         try {
@@ -86,8 +86,8 @@ public final class CommandRunner implements Session.Runner {
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {
                 if (line.has(name)) {
                     throw CtlException.usage(
-                            name + " belongs to the command line that starts pdctl",
-                            "drop it here");
+                            name + " is only valid when starting pdctl",
+                            "remove the flag from this line");
                 }
             }
             if (line.action() == null) {
@@ -112,8 +112,8 @@ public final class CommandRunner implements Session.Runner {
     private static CtlException defect(Throwable e) {
         return new CtlException(
                 ExitCode.FAILED,
-                "pdctl met a defect of its own: " + e,
-                "please report it with the output of the same command and --debug",
+                "internal error in pdctl: " + e,
+                "this is a bug; rerun the command with --debug and report the output",
                 e);
     }
 }

@@ -6,20 +6,23 @@ import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The root and its nouns. A noun is built only when it is asked for. */
+/**
+ * The root command and the top-level commands. To keep startup fast, a top-level command is only
+ * built on demand.
+ */
 public final class CommandTree {
-    /** The first words, in the order of the help page. */
+    /** The names of the top-level commands, in help order. */
     static final List<String> NOUNS = nouns();
 
-    /** Shows version and build. */
+    /** The flag that prints version information. */
     static final String VERSION = "--version";
 
-    /** The flags that stand before any command; the nouns below it are not built. */
+    /** The root command with the global flags, without subcommands. */
     static final Node ROOT = root();
 
     private CommandTree() {}
 
-    /** The whole tree, for help, completion and the manual. */
+    /** Builds the whole tree, for help, completion and the man pages. */
     public static CommandSpec all() {
         CommandSpec root = Model.of(ROOT);
         for (String noun : NOUNS) {
@@ -28,7 +31,10 @@ public final class CommandTree {
         return root;
     }
 
-    /** The root with the only noun that the words can mean; the whole tree if they name none. */
+    /**
+     * Builds the root with only the top-level command that the words name, or the whole tree if
+     * they name none.
+     */
     static CommandSpec forWords(String[] words) {
         int index = firstWord(words);
         String first = index < 0 ? "help" : words[index];
@@ -40,7 +46,7 @@ public final class CommandTree {
         return root;
     }
 
-    /** Where the command begins, behind the flags; below 0 when there is none. */
+    /** Returns the index of the command name after any leading flags, or -1 if there is none. */
     static int firstWord(String[] words) {
         for (int i = 0; i < words.length; i++) {
             String word = words[i];
@@ -56,15 +62,16 @@ public final class CommandTree {
     }
 
     private static Node root() {
-        Node root = Node.group("pdctl", "Operates a PD cluster.");
+        Node root = Node.group("pdctl", "Manages a PD cluster.");
         GlobalOptions.addTo(root);
         return root.option(
-                        "-f", "--file", "FILE", "run the lines of a file, stop at the first error")
-                .flag(
-                        "--continue-on-error",
-                        "with lines from a file or a pipe: go on after an error")
-                .flag("-i", "--interact", "start the shell, as no command on a terminal does")
-                .flag("-V", VERSION, "show version and build");
+                        "-f",
+                        "--file",
+                        "FILE",
+                        "run the commands in a file, stopping at the first error")
+                .flag("--continue-on-error", "continue a script after a command fails")
+                .flag("-i", "--interact", "start the interactive shell (the default on a terminal)")
+                .flag("-V", VERSION, "show version information");
     }
 
     private static List<String> nouns() {
@@ -73,7 +80,9 @@ public final class CommandTree {
         return List.copyOf(nouns);
     }
 
-    /** {@code null} when there is no such word. */
+    /**
+     * Builds the top-level command with the given name, or returns {@code null} if there is none.
+     */
     static Node noun(String name) {
         if (PdCtlNouns.NAMES.contains(name)) {
             return PdCtlNouns.of(name);

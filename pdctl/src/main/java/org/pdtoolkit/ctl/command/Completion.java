@@ -10,24 +10,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** What can follow a half-typed line. */
+/** Computes the completion candidates for a partly typed command line. */
 public final class Completion {
     private static final CommandSpec TREE = CommandTree.all();
 
     /**
-     * A possible word.
+     * A completion candidate.
      *
-     * @param summary what it does; {@code null} when there is nothing to say
+     * @param summary its description, or {@code null}
      */
     public record Word(String text, String summary) {}
 
     private Completion() {}
 
     /**
-     * @param before the whole words to the left
-     * @param begun the letters of the word under the cursor; nothing is filtered by them, they only
-     *     decide between words and flags
-     * @param names asked only when something that the cluster knows can stand here
+     * Returns the candidates for the word under the cursor.
+     *
+     * @param before the complete words to its left
+     * @param begun the typed prefix; only selects between flags and other words, and does not
+     *     filter
+     * @param names looks up dynamic candidates; called only when they are needed
      */
     public static List<Word> of(
             List<String> before, String begun, Function<Live, List<String>> names) {
@@ -35,9 +37,9 @@ public final class Completion {
     }
 
     /**
-     * The same for a person with words of their own.
+     * Returns the candidates, taking the user's aliases into account.
      *
-     * @param aliases what these stand for
+     * @param aliases maps each alias to its expansion
      */
     public static List<Word> of(
             Map<String, String> aliases,
@@ -54,7 +56,7 @@ public final class Completion {
                 List<String> rest = before.subList(i, before.size());
                 List<Word> inner = of(help ? Map.of() : aliases, rest, begun, names);
                 if (i == before.size() && help) {
-                    HelpTopics.names().forEach(topic -> inner.add(new Word(topic, "a topic")));
+                    HelpTopics.names().forEach(topic -> inner.add(new Word(topic, "Help topic")));
                 }
                 return inner;
             }
@@ -80,7 +82,7 @@ public final class Completion {
         } else {
             addWords(words, spec, arguments, names);
             if (spec == TREE && arguments == 0) {
-                aliases.forEach((own, line) -> words.add(new Word(own, "Stands for: " + line)));
+                aliases.forEach((own, line) -> words.add(new Word(own, "Alias for: " + line)));
             }
         }
         return words;
@@ -90,21 +92,21 @@ public final class Completion {
         try {
             return List.of(Aliases.expanded(words.toArray(new String[0]), aliases));
         } catch (CtlException e) {
-            // What is wrong with the alias is told when it runs.
+            // A malformed alias is reported when it is run.
             return words;
         }
     }
 
     /**
-     * The arguments that are still to come, as the help names them; empty when the words are no
-     * command.
+     * Returns the placeholders of the remaining arguments, or an empty string if the words are not
+     * a command.
      */
     public static String hint(Map<String, String> aliases, List<String> words) {
         CommandSpec spec = TREE;
         int arguments = 0;
         for (String word : expanded(aliases, words)) {
             if (word.startsWith("-")) {
-                // Whether a value follows it is not worth a guess.
+                // Show no hint after a flag, because the next word may be its value.
                 return "";
             }
             if (arguments == 0 && spec.subcommands().containsKey(word)) {
@@ -124,7 +126,10 @@ public final class Completion {
         return hint.toString();
     }
 
-    /** Whether another command begins here. */
+    /**
+     * Returns whether a nested command starts here, as after {@code help} or {@code watch
+     * INTERVAL}.
+     */
     private static boolean holdsCommand(CommandSpec spec, int arguments) {
         String path = HelpPage.path(spec);
         return path.equals("help") || path.equals("watch") && arguments == 1;
@@ -138,7 +143,8 @@ public final class Completion {
             }
         }
         for (PositionalParamSpec positional : spec.positionalParameters()) {
-            // What begins a deed of several words is no part of it.
+            // A label such as "a | b" lists keywords that are only valid as the argument's first
+            // word.
             boolean begins = positional.paramLabel().contains(" | ");
             boolean here = !begins || positional.index().min() == arguments;
             if (here && positional.index().contains(arguments)) {

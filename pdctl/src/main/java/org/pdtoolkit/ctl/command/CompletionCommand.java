@@ -14,13 +14,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * {@code completion SHELL}: shell code that completes words and flags by itself. Only what the
- * cluster knows, such as the name of a member, costs a call of pdctl.
+ * {@code completion SHELL}: prints a completion script. The script completes commands and flags by
+ * itself, and runs pdctl only for values from the cluster, such as member names.
  */
 final class CompletionCommand {
     private static final List<String> SHELLS = List.of("bash", "zsh", "fish");
 
-    // zsh runs bash's code; its own adapter has to be loaded first.
+    // Loads zsh's bash compatibility layer, because zsh uses the bash script.
     private static final String ZSH_HEAD =
             "autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n";
 
@@ -28,7 +28,7 @@ final class CompletionCommand {
 
     static Node node() {
         return Node.command(
-                        "completion", "Prints completion code for a shell.", CompletionCommand::run)
+                        "completion", "Prints a shell completion script.", CompletionCommand::run)
                 .argument("SHELL", "bash, zsh or fish", SHELLS)
                 .example("source <(pdctl completion bash)");
     }
@@ -37,7 +37,7 @@ final class CompletionCommand {
         String shell = call.argument(0);
         if (!SHELLS.contains(shell)) {
             throw CtlException.usage(
-                    "there is no completion for '" + shell + "'; expected bash, zsh or fish",
+                    "unsupported shell '" + shell + "'; expected bash, zsh or fish",
                     "for example: source <(pdctl completion bash)");
         }
         CommandSpec root = CommandTree.all();
@@ -98,7 +98,10 @@ final class CompletionCommand {
         }
     }
 
-    /** Values of flags, in a place of their own: what follows a flag is no argument. */
+    /**
+     * Appends a separate case statement for flag values, which do not count as positional
+     * arguments.
+     */
     private static void addOptions(
             StringBuilder text, CommandSpec spec, List<OptionSpec> options, String indent) {
         StringBuilder cases = new StringBuilder();
@@ -119,7 +122,7 @@ final class CompletionCommand {
         return "'" + String.join(" ", values).replace("'", "'\\''") + "'";
     }
 
-    /** All flags with a value. */
+    /** Returns the names of all flags that take a value. */
     static List<String> valued(CommandSpec root) {
         List<String> names = new ArrayList<>();
         addValued(root, names);
@@ -139,7 +142,7 @@ final class CompletionCommand {
         }
     }
 
-    /** The words that go deeper into the tree, each with what stands before it. */
+    /** Returns the {@link #pattern} of every command in the tree. */
     static List<String> paths(CommandSpec root) {
         List<String> paths = new ArrayList<>();
         addPaths(root, paths);
@@ -153,7 +156,7 @@ final class CompletionCommand {
         }
     }
 
-    /** The words of a command, each with a blank before it. */
+    /** Returns the command's path with a space before each word, as the script matches it. */
     static String pattern(CommandSpec spec) {
         String path = HelpPage.path(spec);
         return path.isEmpty() ? "" : " " + path;

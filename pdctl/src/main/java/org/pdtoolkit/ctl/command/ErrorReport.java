@@ -12,7 +12,9 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
 
-/** Tells a failure on standard error: as text, or as JSON when JSON was asked for. */
+/**
+ * Prints a failure to standard error, as JSON if the output format is JSON and as text otherwise.
+ */
 final class ErrorReport {
     private ErrorReport() {}
 
@@ -44,7 +46,7 @@ final class ErrorReport {
         return failure.exit();
     }
 
-    /** The failure's own next step, or one that follows from the words of the line. */
+    /** Returns the failure's hint, or a better one derived from the command line. */
     private static String hint(String[] words, CtlException failure) {
         int index = CommandTree.firstWord(words);
         Node node = index < 0 ? null : CommandTree.noun(words[index]);
@@ -60,7 +62,8 @@ final class ErrorReport {
         String said = failure.getMessage();
         if (failure.exit() == ExitCode.USAGE
                 && (said.startsWith("'" + next + "' ") || said.startsWith("unexpected '"))) {
-            // Where an argument may stand too, a slip in a command is taken for one.
+            // If a command takes both arguments and subcommands, a mistyped subcommand is parsed as
+            // an argument.
             String meant = Nearest.to(next, node.children().keySet());
             return meant.isEmpty() ? failure.hint() : "did you mean '" + path + " " + meant + "'?";
         }
@@ -70,11 +73,14 @@ final class ErrorReport {
                     default -> false;
                 };
         return refused && failure.hint().isEmpty()
-                ? "'" + path + " --help' shows how it is used"
+                ? "'" + path + " --help' shows the usage"
                 : failure.hint();
     }
 
-    /** The line may not even parse, so the format is looked up in its words. */
+    /**
+     * Returns whether JSON output was requested. Scans the raw words, because the line may not
+     * parse.
+     */
     private static boolean wantsJson(Session session, String[] words) {
         Format base = session.settings().format();
         String format = base == null ? session.console().env("PDCTL_OUTPUT") : base.word();

@@ -6,13 +6,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Completion code for fish, which also shows what each word does. */
+/** Generates the completion script for fish, including a description of each candidate. */
 final class FishCompletion {
     private static final String INDENT = " ".repeat(8);
 
     private FishCompletion() {}
 
-    /** Fills the template. */
+    /** Fills the script template with the commands and flags of the tree. */
     static String of(CommandSpec root, String template) {
         StringBuilder cases = new StringBuilder();
         addCases(root, cases);

@@ -15,12 +15,14 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Sorts any line, with picocli. */
+/** Parses any command line with picocli. */
 final class FullParser {
     private FullParser() {}
 
     /**
-     * @throws CtlException when the words are no command
+     * Parses a command line.
+     *
+     * @throws CtlException if it is invalid
      */
     static Line parse(String[] words) {
         CommandLine parser = new CommandLine(CommandTree.forWords(words));
@@ -61,7 +63,7 @@ final class FullParser {
     private static Action action(CommandSpec spec, Map<String, List<String>> flags) {
         String path = HelpPage.path(spec);
         if (flags.containsKey(GlobalOptions.HELP)) {
-            // Only the named noun was built; the page of the root needs them all.
+            // The parser only built one top-level command, but the root help lists them all.
             return call ->
                     call.session()
                             .console()
@@ -75,8 +77,8 @@ final class FullParser {
         }
         return call -> {
             throw CtlException.usage(
-                    "'" + path + "' needs one more word; expected " + UsageErrors.childrenOf(spec),
-                    "'pdctl help " + path + "' shows them");
+                    "'" + path + "' needs a subcommand; expected " + UsageErrors.childrenOf(spec),
+                    "'pdctl help " + path + "' describes the subcommands");
         };
     }
 }

@@ -2,15 +2,16 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.Map;
 
-/** What people type because other shells know it. */
+/** Aliases and hints for commands and syntax that users know from other shells. */
 final class Habits {
-    /** Words that mean a command of ours. */
+    /** Built-in aliases. */
     static final Map<String, String> WORDS = Map.of("quit", "exit", "q", "exit", "?", "help");
 
     private static final String NO_PIPES =
-            "--jq picks fields; pipes and files are for 'pdctl COMMAND' in the shell of the system";
+            "pipes and redirection are not supported here; use --jq, or run 'pdctl"
+                    + " COMMAND' in your system shell";
     private static final String ONE_A_LINE =
-            "one command a line; lines that are pasted run one after the other";
+            "enter one command per line; pasted lines run in order";
 
     private static final Map<String, String> HINTS =
             Map.of(
@@ -23,7 +24,7 @@ final class Habits {
 
     private Habits() {}
 
-    /** What to do instead, for a line that is no command; {@code null} when nothing is known. */
+    /** Returns a hint if the line uses unsupported shell syntax, otherwise {@code null}. */
     static String hint(String[] words) {
         for (String word : words) {
             String cut = word.length() > 1 && word.endsWith(";") ? ";" : word;

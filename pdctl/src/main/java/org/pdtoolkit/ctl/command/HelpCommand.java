@@ -7,13 +7,13 @@ import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code help [COMMAND...]}. */
+/** {@code help [COMMAND...]}: prints the help of a command or topic. */
 final class HelpCommand {
     private HelpCommand() {}
 
     static Node node() {
         return Node.command("help", "Shows help for a command or a topic.", HelpCommand::run)
-                .words("COMMAND", "the words of a command, or a topic of 'pdctl help'")
+                .words("COMMAND", "a command with its subcommands, or a help topic")
                 .about("Topics: " + String.join(", ", HelpTopics.names()) + ".")
                 .example("pdctl help member leader", "pdctl help flags");
     }

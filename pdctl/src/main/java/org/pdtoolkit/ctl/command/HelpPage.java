@@ -8,21 +8,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** The help of one command, short enough for one screen. */
+/** Renders the help of one command so that it fits on one screen. */
 public final class HelpPage {
     private static final int SCREEN_COLUMNS = 80;
     private static final int SCREEN_ROWS = 23;
 
     private HelpPage() {}
 
-    /** The words that lead to a command, without {@code pdctl}; empty for the root. */
+    /** Returns the command's full name without {@code pdctl}; empty for the root. */
     public static String path(CommandSpec spec) {
         String qualified = spec.qualifiedName(" ");
         int blank = qualified.indexOf(' ');
         return blank < 0 ? "" : qualified.substring(blank + 1);
     }
 
-    /** How the command is typed. */
+    /** Returns the command's synopsis, including its own flags. */
     public static String synopsis(CommandSpec spec) {
         StringBuilder text = new StringBuilder(withoutFlags(spec));
         String path = path(spec);
@@ -50,7 +50,7 @@ public final class HelpPage {
         return text.toString();
     }
 
-    /** The flags that are not those of every command. */
+    /** Returns the command's own flags, without the global ones. */
     public static List<OptionSpec> own(CommandSpec spec) {
         List<OptionSpec> options = new ArrayList<>();
         for (OptionSpec option : spec.options()) {
@@ -63,19 +63,19 @@ public final class HelpPage {
         return options;
     }
 
-    /** The flags of every command. */
+    /** Returns the global flags. */
     public static List<OptionSpec> global(CommandSpec root) {
         List<OptionSpec> options = new ArrayList<>(root.options());
         options.removeAll(own(root));
         return options;
     }
 
-    /** Whether the command does something itself, besides grouping others. */
+    /** Returns whether the command is runnable, rather than only a group of subcommands. */
     public static boolean acts(CommandSpec spec) {
         return spec.userObject() instanceof Action;
     }
 
-    /** The commands below, without hidden ones. */
+    /** Returns the subcommands that are not hidden. */
     public static List<CommandSpec> children(CommandSpec spec) {
         List<CommandSpec> children = new ArrayList<>();
         for (CommandLine child : spec.subcommands().values()) {
@@ -86,19 +86,19 @@ public final class HelpPage {
         return children;
     }
 
-    /** The flag with its names and value as typed. */
+    /** Returns the flag's names and value placeholder, as shown in help. */
     public static String names(OptionSpec option) {
         String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
         return String.join(", ", option.names()) + value;
     }
 
-    /** How closely a page is set. */
+    /** The layouts of a help page, from the most spacious to the most compact. */
     private enum Setting {
-        /** A paragraph for each thought, a line for each command. */
+        /** Keeps all paragraphs and lists one subcommand per line. */
         LOOSE,
-        /** The thoughts behind the first in one paragraph. */
+        /** Joins all paragraphs after the summary into one. */
         CLOSE,
-        /** The commands beside one another too, by their names alone. */
+        /** Also lists the subcommands in columns, without summaries. */
         TIGHT
     }
 
@@ -147,14 +147,14 @@ public final class HelpPage {
             text.append(head).append(line).append('\n');
             head = " ".repeat(head.length());
         }
-        return text.append("More flags: pdctl help flags\n").toString();
+        return text.append("Global flags: pdctl help flags\n").toString();
     }
 
     private static void usage(StringBuilder text, CommandSpec spec, boolean tight) {
         String path = path(spec);
         String head = "Usage: ";
         if (acts(spec)) {
-            // Each flag has a line of its own below.
+            // A long synopsis can omit the flags, because they are listed below.
             String all = synopsis(spec);
             boolean fits = head.length() + all.length() <= SCREEN_COLUMNS;
             wrap(text, head, fits ? all : withoutFlags(spec) + " [FLAG...]");
@@ -197,7 +197,7 @@ public final class HelpPage {
         }
     }
 
-    /** Names alone, as many beside one another as there is room for, read downwards. */
+    /** Appends the command names in as many columns as fit, in column-major order. */
     private static void columns(StringBuilder text, List<CommandSpec> commands) {
         int widest = 0;
         for (CommandSpec command : commands) {
@@ -216,7 +216,7 @@ public final class HelpPage {
         }
     }
 
-    /** One paragraph behind a head, wrapped at blanks and indented under itself. */
+    /** Appends a word-wrapped paragraph after a prefix, with a hanging indent. */
     private static void wrap(StringBuilder text, String head, String paragraph) {
         StringBuilder line = new StringBuilder(head);
         boolean fresh = true;

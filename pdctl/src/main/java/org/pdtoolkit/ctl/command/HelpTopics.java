@@ -8,25 +8,24 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The help of pdctl itself: one screen with the first words by what they are for, and a topic for
- * what there is no room for on it.
+ * The top-level help: one screen that lists the commands by group, and help topics for the details.
  */
 final class HelpTopics {
-    /** All first words, a line each. */
+    /** The topic that lists all top-level commands with their summaries. */
     static final String ALL = "all";
 
-    /** The flags of every command. */
+    /** The topic that lists the global flags. */
     static final String FLAGS = "flags";
 
-    /** What the first words are for, in the order of the page. */
+    /** The top-level commands by group, in help order. */
     static final Map<String, List<String>> GROUPS = groups();
 
     private static final String PAGE =
             """
-            Operates a PD cluster.
+            Manages a PD cluster.
 
             Usage: pdctl COMMAND [--help]
-                   pdctl [-f FILE]   the shell on a terminal, else the lines of stdin
+                   pdctl [-f FILE]   start the shell, or run FILE or piped commands
             """;
 
     private HelpTopics() {}
@@ -63,7 +62,7 @@ final class HelpTopics {
         return GROUPS.containsKey(topic) || topic.equals(FLAGS) || topic.equals(ALL);
     }
 
-    /** What stands behind {@code help}, besides commands. */
+    /** Returns the names of the help topics. */
     static List<String> names() {
         List<String> names = new ArrayList<>(GROUPS.keySet());
         names.add(FLAGS);
@@ -71,7 +70,7 @@ final class HelpTopics {
         return names;
     }
 
-    /** The page of pdctl itself. */
+    /** Returns the top-level help page. */
     static String first(CommandSpec root) {
         StringBuilder text = new StringBuilder(PAGE);
         List<String[]> rows = new ArrayList<>();
@@ -84,17 +83,17 @@ final class HelpTopics {
         HelpPage.section(text, "Flags", flags);
         return text.append('\n')
                 .append("Example: pdctl -u http://127.0.0.1:2379 top\n")
-                .append("What they do: pdctl help balance, or help all; more flags: help flags\n")
+                .append("More help: pdctl help GROUP, pdctl help all, pdctl help flags\n")
                 .append("Exit codes and files: man pdctl\n")
                 .toString();
     }
 
-    /** The page of a topic. */
+    /** Returns the help page of a topic. */
     static String page(CommandSpec root, String topic) {
         StringBuilder text = new StringBuilder();
         if (topic.equals(FLAGS)) {
-            HelpPage.section(text, "Flags of every command", HelpPage.rows(HelpPage.global(root)));
-            HelpPage.section(text, "Flags of pdctl itself", HelpPage.rows(HelpPage.own(root)));
+            HelpPage.section(text, "Global flags", HelpPage.rows(HelpPage.global(root)));
+            HelpPage.section(text, "Startup flags", HelpPage.rows(HelpPage.own(root)));
         } else {
             GROUPS.forEach(
                     (name, words) -> {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ScopeType;
 
-/** Hands a {@link Node} and all below it to picocli. */
+/** Converts a {@link Node} and its subcommands to picocli's model. */
 final class Model {
     private Model() {}
 

@@ -13,7 +13,10 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
 
-/** {@code __names WHAT}: what the cluster knows, one a line, for the completion code of shells. */
+/**
+ * {@code __names WHAT}: prints dynamic completion candidates, one per line, for the completion
+ * scripts.
+ */
 public final class NamesCommand {
     static final String NAME = "__names";
 
@@ -27,8 +30,8 @@ public final class NamesCommand {
         for (Live live : Live.values()) {
             kinds.add(live.word());
         }
-        return Node.command(NAME, "Lists what the cluster knows.", NamesCommand::run)
-                .argument("WHAT", "members, stores or schedulers", kinds)
+        return Node.command(NAME, "Lists completion candidates.", NamesCommand::run)
+                .argument("WHAT", "the kind of candidate, such as members or stores", kinds)
                 .hidden();
     }
 
@@ -43,11 +46,11 @@ public final class NamesCommand {
         call.session().console().data(text.toString());
     }
 
-    /** Asks PD, or whoever knows. */
+    /** Returns the candidates of a source, from PD or from local state. */
     public static List<String> read(Live live, Console console, PdClient client) {
         return switch (live) {
             case CONTEXTS -> ConfigFile.read(console).contexts();
-            // Shells complete files themselves.
+            // The shell completes file names itself.
             case FILES -> List.of();
             case TIMESTAMP -> List.of(Long.toString(System.currentTimeMillis() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(Instant.now().getEpochSecond()));

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
 
-/** The first words that only pdctl has. */
+/** The top-level commands that pdctl adds to those of pd-ctl. */
 final class OwnNouns {
     static final List<String> NAMES =
             List.of(

@@ -24,7 +24,7 @@ import org.pdtoolkit.ctl.command.store.LabelCommand;
 import org.pdtoolkit.ctl.command.store.OldStores;
 import org.pdtoolkit.ctl.command.store.StoreCommand;
 
-/** The first words of pd-ctl. */
+/** The top-level commands that pd-ctl also has. */
 final class PdCtlNouns {
     static final List<String> NAMES =
             List.of(

@@ -9,9 +9,8 @@ import org.pdtoolkit.ctl.cli.Line;
 import org.pdtoolkit.ctl.cli.Node;
 
 /**
- * Sorts the words of the lines that people write most, without a doubt in them. All others go to
- * {@link FullParser}, which knows every spelling and explains errors, but takes longer to load than
- * a PD to answer.
+ * A fast parser for common, unambiguous command lines. Other lines go to {@link FullParser}, which
+ * handles all syntax and reports errors, but takes longer to load than a request to PD takes.
  */
 final class PlainParser {
     private final List<String> path = new ArrayList<>();
@@ -21,7 +20,7 @@ final class PlainParser {
 
     private PlainParser() {}
 
-    /** What the words say; {@code null} when they need a closer look. */
+    /** Parses a command line, or returns {@code null} if it needs the full parser. */
     static Line parse(String[] words) {
         return new PlainParser().line(words);
     }

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code schema}: what scripts can count on in the JSON that pdctl makes itself. */
+/** {@code schema}: prints the JSON schema of the output that pdctl generates itself. */
 final class SchemaCommand {
     private static final String DEFINITIONS = "$defs";
 
@@ -21,12 +21,12 @@ final class SchemaCommand {
 
     static Node node() {
         return Node.command(
-                        "schema", "Shows the JSON schema of what pdctl prints.", SchemaCommand::run)
-                .words("COMMAND", "one command, or success, error, dry-run; all without it")
+                        "schema", "Shows the JSON schema of pdctl's output.", SchemaCommand::run)
+                .words("COMMAND", "a command, or success, error or dry-run; default: all")
                 .about(
-                        "It holds for -o json. Fields may be added in later versions; none goes"
-                                + " away. Commands that it does not name show PD's own JSON, and"
-                                + " 'success' where they change something.")
+                        "The schema describes -o json. Later versions may add fields but"
+                                + " never remove them. Other commands print PD's JSON unchanged,"
+                                + " or a 'success' object after a change.")
                 .example("pdctl schema", "pdctl schema tso");
     }
 
@@ -40,8 +40,8 @@ final class SchemaCommand {
         if (!(Json.field(all.get(DEFINITIONS), name) instanceof Map<?, ?> definition)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "'" + name + "' has no JSON of pdctl's own: it shows what PD answers",
-                    "'pdctl schema success' is for commands that change something");
+                    "'" + name + "' has no schema in pdctl: it prints PD's response unchanged",
+                    "for commands that make a change, see 'pdctl schema success'");
         }
         Map<Object, Object> one = new LinkedHashMap<>();
         one.put("$schema", all.get("$schema"));

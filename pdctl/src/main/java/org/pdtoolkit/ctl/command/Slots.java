@@ -15,13 +15,19 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What can stand in a place of a command line: what its command says, or a table by name. */
+/**
+ * Looks up the completion candidates of an argument or flag, in the command's definition or in
+ * {@code completion-values.txt}.
+ */
 final class Slots {
     private static final Map<String, List<String>> TABLE = table();
 
     private Slots() {}
 
-    /** Words, and {@code @name} for what {@link Live} finds. */
+    /**
+     * Returns the candidates. An entry {@code @name} stands for the values of a {@link Live}
+     * source.
+     */
     static List<String> values(CommandSpec spec, ArgSpec arg) {
         Iterable<String> known = arg.completionCandidates();
         if (known instanceof Live live) {
@@ -34,7 +40,10 @@ final class Slots {
         return values.isEmpty() ? fromTable(spec, arg) : values;
     }
 
-    /** The place itself, then those around it, then the name alone. */
+    /**
+     * Searches the table under the command's path, then under its parents, then under the name
+     * alone.
+     */
     private static List<String> fromTable(CommandSpec spec, ArgSpec arg) {
         String name = arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel();
         for (String path = HelpPage.path(spec); ; path = path.substring(0, path.lastIndexOf(' '))) {
@@ -48,7 +57,10 @@ final class Slots {
         }
     }
 
-    /** What a value of the table stands for; {@code null} when it stands for itself. */
+    /**
+     * Returns the source that an {@code @name} entry refers to, or {@code null} for a literal
+     * value.
+     */
     static Live live(String value) {
         return value.startsWith("@")
                 ? Live.valueOf(value.substring(1).toUpperCase(Locale.ROOT))

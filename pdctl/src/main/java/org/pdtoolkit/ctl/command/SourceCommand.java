@@ -9,16 +9,16 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
-/** {@code source FILE}: runs the lines of a file as if they were typed here. */
+/** {@code source FILE}: runs the commands in a file within the current session. */
 final class SourceCommand {
     private static final int DEPTH_MAX = 10;
 
     private SourceCommand() {}
 
     static Node node() {
-        return Node.command("source", "Runs the lines of a file.", SourceCommand::run)
-                .argument("FILE", "a command a line", Live.FILES)
-                .about("It ends at the first error.")
+        return Node.command("source", "Runs the commands in a file.", SourceCommand::run)
+                .argument("FILE", "a file with one command per line", Live.FILES)
+                .about("Stops at the first error.")
                 .example("pdctl source upgrade.pdctl");
     }
 
@@ -27,8 +27,8 @@ final class SourceCommand {
         String place = session.place();
         if (!session.enterFile(DEPTH_MAX)) {
             throw CtlException.usage(
-                    "files that run files are " + DEPTH_MAX + " deep",
-                    "does one of them run itself?");
+                    "'source' is nested more than " + DEPTH_MAX + " levels deep",
+                    "check whether a file sources itself");
         }
         ExitCode exit;
         try {

@@ -6,16 +6,16 @@ import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** {@code timing}: how long each line takes, for those who type {@code \timing} too. */
+/** {@code timing}: prints the elapsed time after each command, like psql's {@code \timing}. */
 final class TimingCommand {
     private static final List<String> STATES = List.of("on", "off");
 
     private TimingCommand() {}
 
     static Node node() {
-        return Node.command("timing", "Shows how long each line takes.", TimingCommand::run)
-                .optional("STATE", "on or off; none: the other one", STATES)
-                .about("For the shell and scripts; the time stands on standard error.")
+        return Node.command("timing", "Shows how long each command takes.", TimingCommand::run)
+                .optional("STATE", "on or off; default: toggle", STATES)
+                .about("Applies to the shell and scripts. The time is printed to standard error.")
                 .example("timing on");
     }
 
@@ -23,7 +23,8 @@ final class TimingCommand {
         List<String> words = call.arguments();
         if (!words.isEmpty() && !STATES.contains(words.get(0))) {
             throw CtlException.usage(
-                    "'" + words.get(0) + "' is neither on nor off", "for example: timing on");
+                    "'" + words.get(0) + "' is not a valid state; expected on or off",
+                    "for example: timing on");
         }
         Session session = call.session();
         session.setTiming(words.isEmpty() ? !session.timing() : words.get(0).equals("on"));

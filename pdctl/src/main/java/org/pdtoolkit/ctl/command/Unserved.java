@@ -5,8 +5,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
 /**
- * Words of pd-ctl for services that pd-node does not have. A user who types them learns that, and
- * does not search for a typing error; help and completion leave them out.
+ * The pd-ctl commands for features that pd-node does not have. They fail with an explanation
+ * instead of "unknown command", and are hidden from help and completion.
  */
 final class Unserved {
     private Unserved() {}
@@ -16,11 +16,14 @@ final class Unserved {
     }
 
     static Node microservice() {
-        return word("microservice", "microservice", "all services run in the members themselves");
+        return word(
+                "microservice",
+                "microservice",
+                "there is no microservice mode; the members run all services");
     }
 
     static Node plugin() {
-        return word("plugin", "plugin", "it cannot load code of another language");
+        return word("plugin", "plugin", "Go plugins cannot be loaded");
     }
 
     private static Node word(String name, String path, String why) {
@@ -31,9 +34,10 @@ final class Unserved {
                             throw new CtlException(
                                     ExitCode.FAILED,
                                     "'" + path + "' is not supported by pd-node: " + why,
-                                    "pdctl-compat(7) lists what differs from pd-ctl");
+                                    "pd-node/docs/DIFFERENCES.md lists the differences"
+                                            + " from pd-ctl");
                         })
-                .words("WORD...", "whatever pd-ctl takes")
+                .words("WORD...", "the arguments of the pd-ctl command")
                 .dashedArguments()
                 .hidden();
     }

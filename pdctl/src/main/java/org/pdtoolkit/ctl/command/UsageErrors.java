@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Turns what the parser says about a command line into what a person needs to know. */
+/** Converts picocli's parse errors into usage errors with hints. */
 final class UsageErrors {
     private UsageErrors() {}
 
@@ -44,7 +44,7 @@ final class UsageErrors {
         return CtlException.usage(e.getMessage(), help);
     }
 
-    /** The first missing argument and all required ones behind it; the parser names only one. */
+    /** Returns the labels of all missing required arguments; picocli reports only the first. */
     private static String labels(CommandSpec spec, ArgSpec firstMissing) {
         List<String> labels = new ArrayList<>();
         for (PositionalParamSpec positional : spec.positionalParameters()) {
@@ -81,7 +81,7 @@ final class UsageErrors {
                                 + nearest
                                 + "'?";
         if (path.isEmpty()) {
-            // All first words would fill the screen; help shows them in order.
+            // Refer to help, because listing all top-level commands would fill the screen.
             String more = hint.startsWith("did you") ? " 'pdctl help' lists the commands" : "";
             return CtlException.usage("unknown command '" + word + "'", hint + more);
         }
@@ -89,11 +89,14 @@ final class UsageErrors {
                 "unknown command '" + path + " " + word + "'; expected " + childrenOf(spec), hint);
     }
 
-    /** The word may exist at another place of the tree. */
+    /**
+     * Returns a hint for an unknown subcommand, suggesting a command of that name elsewhere in the
+     * tree.
+     */
     private static String elsewhere(String word, String path) {
         List<String> paths = new ArrayList<>();
         collect(CommandTree.all(), paths);
-        // First below the words that were right.
+        // Search below the valid part of the command first.
         for (String begin : path.isEmpty() ? List.of("") : List.of(path + " ", "")) {
             for (String candidate : paths) {
                 if (candidate.startsWith(begin) && candidate.endsWith(" " + word)) {
@@ -127,7 +130,7 @@ final class UsageErrors {
                         : "did you mean '" + nearest + "'?");
     }
 
-    /** The words that may follow, without hidden ones. */
+    /** Lists the names of the visible subcommands. */
     static String childrenOf(CommandSpec spec) {
         List<String> names = new ArrayList<>();
         for (CommandSpec child : HelpPage.children(spec)) {
@@ -136,7 +139,7 @@ final class UsageErrors {
         return listed(names);
     }
 
-    /** "a, b or c". */
+    /** Joins words as "a, b or c". */
     private static String listed(Collection<String> words) {
         StringBuilder text = new StringBuilder();
         int left = words.size();

@@ -10,12 +10,12 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code version} and {@code -V}: which pdctl this is. */
+/** {@code version} and {@code -V}: prints the version and build information. */
 final class VersionCommand {
     private VersionCommand() {}
 
     static Node node() {
-        return Node.command("version", "Shows version and build of pdctl.", VersionCommand::show)
+        return Node.command("version", "Shows the version of pdctl.", VersionCommand::show)
                 .example("pdctl version");
     }
 

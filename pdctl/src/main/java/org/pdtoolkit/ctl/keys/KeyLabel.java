@@ -3,12 +3,17 @@ package org.pdtoolkit.ctl.keys;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** A key of a region for a column: as {@link KeyText} where it has a name, else its letters. */
+/**
+ * Formats a region key for a table column: in {@link KeyText} notation if possible, otherwise as
+ * ASCII or hex.
+ */
 public final class KeyLabel {
     private KeyLabel() {}
 
     /**
-     * @param hex as PD writes it; empty for the ends of the key space
+     * Returns the label of a key.
+     *
+     * @param hex the key in hex, as PD returns it; empty for the start or end of the key space
      */
     public static String of(String hex) {
         byte[] stored;

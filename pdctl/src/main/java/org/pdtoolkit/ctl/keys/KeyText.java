@@ -8,10 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The key of a region as a text that people can read and type; each key has one, and it leads back
- * to the same bytes. TiDB's keys become {@code t45} for a table, {@code t45_r7} for row 7 of it and
- * {@code t45_i2('a',5)} for an entry of its second index; {@code x3/} in front of them names the
- * keyspace. All others are shown with backslashes, as the logs of stores do it.
+ * Converts between region keys and a readable table notation, without loss. For TiDB keys, {@code
+ * t45} is table 45, {@code t45_r7} is its row 7, and {@code t45_i2('a',5)} is an entry of its index
+ * 2; the prefix {@code x3/} selects keyspace 3. Other keys are backslash-escaped, as in TiKV's
+ * logs.
  */
 public final class KeyText {
     private static final Pattern TABLE =
@@ -26,24 +26,27 @@ public final class KeyText {
 
     private KeyText() {}
 
-    /** The text of a key as PD has it. */
+    /** Formats an encoded region key. */
     public static String of(byte[] key) {
         byte[] inner = OrderedBytes.decode(key);
         String text = inner == null ? null : named(inner);
-        // A key that was cut, or has something behind it, is not what such a text stands for.
+        // Use the notation only if it round-trips; a truncated key or one with a suffix does not.
         return text != null && Arrays.equals(key, parse(text)) ? text : plain(key);
     }
 
-    /** The name of a key without the groups that stores make of it; {@code null} for none. */
+    /**
+     * Returns the notation of a key that is already decoded by {@link OrderedBytes}, or {@code
+     * null} if it is not a table or keyspace key.
+     */
     static String named(byte[] key) {
         String text = ofKeyspace(key);
         return text == null ? ofTable(key) : text;
     }
 
     /**
-     * The key behind such a text.
+     * Parses the notation into an encoded key.
      *
-     * @throws org.pdtoolkit.ctl.client.CtlException when there is none
+     * @throws org.pdtoolkit.ctl.client.CtlException if the text is invalid
      */
     static byte[] parse(String text) {
         Matcher space = SPACE.matcher(text);
@@ -60,7 +63,7 @@ public final class KeyText {
         return OrderedBytes.encode(key.toByteArray());
     }
 
-    /** Escaped, and never what would be read as a table or a keyspace. */
+    /** Escapes a key so that it cannot be mistaken for table or keyspace notation. */
     private static String plain(byte[] key) {
         String text = Keys.escape(key);
         boolean taken = TABLE.matcher(text).matches() || SPACE.matcher(text).matches();
@@ -85,7 +88,7 @@ public final class KeyText {
         return name + "/" + plain(rest);
     }
 
-    /** {@code null} when it is the key of no table. */
+    /** Formats a table key, or returns {@code null} if the key is not one. */
     private static String ofTable(byte[] key) {
         if (key.length < TABLE_BYTES || key[0] != 't' || isText(key, 1, TABLE_BYTES)) {
             return null;
@@ -111,7 +114,7 @@ public final class KeyText {
         return bytes.hasRemaining() ? head + "(" + KeyValues.of(bytes) + ")" : head;
     }
 
-    /** {@code null} when the text names no table. */
+    /** Parses table notation, or returns {@code null} if the text is not in that notation. */
     private static byte[] table(String text) {
         Matcher parts = TABLE.matcher(text);
         if (!parts.matches()) {
@@ -140,7 +143,9 @@ public final class KeyText {
         return key.toByteArray();
     }
 
-    /** With the sign turned over, so that it sorts as bytes. */
+    /**
+     * Reads a signed integer whose sign bit is flipped so that byte order matches numeric order.
+     */
     private static long number(ByteBuffer bytes) {
         return bytes.getLong() ^ Long.MIN_VALUE;
     }

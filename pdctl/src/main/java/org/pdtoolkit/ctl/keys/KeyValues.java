@@ -9,10 +9,10 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
- * The values of columns inside a key of TiDB, behind a byte each that says what follows (TiDB's
- * {@code util/codec}): {@code 7}, {@code 7u} without a sign, {@code 'text'}, {@code 1.5}, {@code
- * 7ns} of time, {@code NULL}, {@code MAX}. From a value of another kind on, all is hex behind
- * {@code #}.
+ * Formats and parses the column values in a TiDB key, each of which starts with a type byte (TiDB's
+ * {@code util/codec}). The notation is {@code 7}, {@code 7u} (unsigned), {@code 'text'}, {@code
+ * 1.5}, {@code 7ns} (duration), {@code NULL} and {@code MAX}. From the first unknown type on, the
+ * rest is {@code #} and hex.
  */
 final class KeyValues {
     private static final int NULL = 0;
@@ -71,7 +71,7 @@ final class KeyValues {
 
     private static String decimal(long bits) {
         double value = Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
-        // There are several that are no number; their text does not say which it was.
+        // Reject non-finite values: NaN has many bit patterns, so its text would not round-trip.
         return Double.isFinite(value) ? Double.toString(value) : null;
     }
 
@@ -86,7 +86,7 @@ final class KeyValues {
         return key.toByteArray();
     }
 
-    /** Where the value ends; a comma inside quotes belongs to it. */
+    /** Returns the index of the comma that ends a value, ignoring commas in quotes. */
     private static int end(String text, int from) {
         boolean quoted = false;
         for (int i = from; i < text.length(); i++) {
@@ -126,7 +126,7 @@ final class KeyValues {
             }
         } catch (IllegalArgumentException e) {
             throw CtlException.usage(
-                    "'" + value + "' is no value of a key",
+                    "'" + value + "' is not a valid column value",
                     "for example: 7, 7u, 1.5, NULL, or text in quotes: t45_i2('a',5)");
         }
     }

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Keys as people type them, and as a path of PD takes them. */
+/** Parses keys from the command line and encodes them for URLs. */
 public final class Keys {
     public static final List<String> FORMATS = List.of("hex", "raw", "encode", "table");
 
@@ -16,10 +16,11 @@ public final class Keys {
     private Keys() {}
 
     /**
-     * Bytes of a key.
+     * Parses a key.
      *
-     * @param format hex, as PD shows keys; raw, the text itself; encode, with backslashes as in the
-     *     logs of stores; table, see {@link KeyText}; {@code null} is hex
+     * @param format {@code hex} (also for {@code null}), {@code raw} for literal text, {@code
+     *     encode} for backslash escapes as in TiKV's logs, or {@code table} for {@link KeyText}
+     *     notation
      */
     public static byte[] parse(String text, String format) {
         return switch (format == null ? "hex" : format) {
@@ -31,8 +32,8 @@ public final class Keys {
                     throw CtlException.usage(
                             "'"
                                     + format
-                                    + "' is not a format of keys; expected hex, raw, encode"
-                                    + " or table",
+                                    + "' is not a valid key format; expected hex, raw, encode or"
+                                    + " table",
                             "for example: pdctl region key --format raw k05");
         };
     }
@@ -42,13 +43,17 @@ public final class Keys {
             return HexFormat.of().parseHex(text);
         } catch (IllegalArgumentException e) {
             throw CtlException.usage(
-                    "'" + text + "' is not a key in hexadecimal",
-                    "for example: pdctl region key 7480000000000000FF2D00000000000000F8;"
-                            + " a key as text needs --format raw");
+                    "'" + text + "' is not a valid hexadecimal key",
+                    "for example: pdctl region key"
+                            + " 7480000000000000FF2D00000000000000F8; for plain text, pass"
+                            + " --format raw");
         }
     }
 
-    /** Undoes what TiKV's logs do to keys: {@code \377} is a byte, {@code \n} a line end. */
+    /**
+     * Decodes the escapes of TiKV's logs, such as {@code \377} for a byte and {@code \n} for a
+     * newline.
+     */
     private static byte[] escaped(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         byte[] typed = text.getBytes(StandardCharsets.UTF_8);
@@ -68,7 +73,7 @@ public final class Keys {
             int plain = "ntr\\\"'".indexOf(next);
             if (next == 0 || plain < 0) {
                 throw CtlException.usage(
-                        "'" + text + "' has a backslash that stands for nothing",
+                        "'" + text + "' contains an invalid escape sequence",
                         "for example: pdctl region key --format encode 't\\200\\000\\377'");
             }
             bytes.write("\n\t\r\\\"'".charAt(plain));
@@ -76,7 +81,7 @@ public final class Keys {
         return bytes.toByteArray();
     }
 
-    /** The byte that three digits stand for; below 0 when there are none. */
+    /** Returns the byte value of three octal digits, or -1 if they are not valid. */
     private static int octal(byte[] typed, int from) {
         int value = 0;
         for (int i = from; i < from + OCTAL_DIGITS; i++) {
@@ -89,7 +94,7 @@ public final class Keys {
         return value > 0xff ? -1 : value;
     }
 
-    /** The key with backslashes, as the logs of stores show it. */
+    /** Escapes a key with backslashes, as TiKV's logs do. */
     public static String escape(byte[] key) {
         StringBuilder text = new StringBuilder(key.length + 8);
         for (byte b : key) {
@@ -110,7 +115,7 @@ public final class Keys {
         return "\\" + (value >> 6) + (value >> 3 & 7) + (value & 7);
     }
 
-    /** Percent-encoded, for a path or a query. */
+    /** Percent-encodes a key for a URL path or query. */
     public static String segment(byte[] key) {
         StringBuilder text = new StringBuilder();
         for (byte b : key) {

@@ -5,10 +5,10 @@ import java.util.HexFormat;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
- * Which keys belong to a keyspace.
+ * The key range of a keyspace.
  *
- * @param start the first, in hex
- * @param end the first behind them
+ * @param start the start key in hex, inclusive
+ * @param end the end key in hex, exclusive
  */
 public record KeyspaceKeys(String start, String end) {
     static final int ID_MAX = 0xffffff;
@@ -17,17 +17,20 @@ public record KeyspaceKeys(String start, String end) {
     private static final long SIGN = Long.MIN_VALUE;
 
     /**
-     * @param raw whether its clients are raw ones, which keep their keys apart
+     * Returns the key range of a keyspace.
+     *
+     * @param raw true for the raw KV range, false for the transactional range
      */
     public static KeyspaceKeys of(int id, boolean raw) {
-        // The last keyspace ends where the next prefix begins.
+        // For the highest id, adding 1 carries into the prefix byte, which gives the correct end
+        // key.
         int first = (raw ? 'r' : 'x') << PREFIX_SHIFT | id;
         return new KeyspaceKeys(
                 hex(ByteBuffer.allocate(4).putInt(first)),
                 hex(ByteBuffer.allocate(4).putInt(first + 1)));
     }
 
-    /** The keys of one table of a transactional keyspace. */
+    /** Returns the key range of one table in a transactional keyspace. */
     public static KeyspaceKeys ofTable(int id, long table) {
         return new KeyspaceKeys(table(id, table), table(id, table + 1));
     }
@@ -44,13 +47,13 @@ public record KeyspaceKeys(String start, String end) {
         return HexFormat.of().formatHex(OrderedBytes.encode(key.array()));
     }
 
-    /** Reads the id of a keyspace. */
+    /** Parses a keyspace id or throws a usage error. */
     public static int id(String text, String example) {
         if (text.matches("\\d{1,8}") && Integer.parseInt(text) <= ID_MAX) {
             return Integer.parseInt(text);
         }
         throw CtlException.usage(
-                "'" + text + "' is not a keyspace id; expected a number from 0 to " + ID_MAX,
+                "'" + text + "' is not a valid keyspace id; expected a number from 0 to " + ID_MAX,
                 "for example: " + example);
     }
 }

@@ -3,8 +3,8 @@ package org.pdtoolkit.ctl.keys;
 import java.io.ByteArrayOutputStream;
 
 /**
- * How stores write keys so that they sort as their parts do: groups of eight bytes, each with one
- * behind it that says how many of them count.
+ * TiKV's memcomparable byte encoding: groups of eight bytes, each followed by a marker byte that
+ * gives the amount of padding.
  */
 public final class OrderedBytes {
     private static final int GROUP = 8;
@@ -23,7 +23,10 @@ public final class OrderedBytes {
         return text.toByteArray();
     }
 
-    /** The key behind an encoded one, without what follows it; {@code null} when it is none. */
+    /**
+     * Decodes a key and ignores any suffix. Returns {@code null} if the input is not validly
+     * encoded.
+     */
     public static byte[] decode(byte[] encoded) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         for (int from = 0; from + GROUP < encoded.length; from += GROUP + 1) {

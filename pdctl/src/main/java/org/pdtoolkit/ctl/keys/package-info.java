@@ -1,5 +1,5 @@
 /**
- * Keys as raw, hex, escaped and table text, in both directions. Start with {@link
+ * Conversion of keys to and from raw, hex, escaped and table notation. Start with {@link
  * org.pdtoolkit.ctl.keys.Keys}.
  */
 package org.pdtoolkit.ctl.keys;

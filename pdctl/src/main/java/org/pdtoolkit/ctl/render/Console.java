@@ -12,25 +12,25 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
 /**
- * The three streams of the process, its environment, and which streams are terminals. Data goes to
- * standard output, everything else to standard error.
+ * The standard streams, the environment and the terminal properties. Results go to standard output,
+ * everything else to standard error.
  *
- * <p>Thread: the one that runs commands.
+ * <p>Used only by the thread that runs commands.
  */
 public final class Console {
-    /** What the failure of an output says whose reader went away. */
+    /** The exception message for a write to a closed pipe. */
     public static final String BROKEN_PIPE = "Broken pipe";
 
     /**
-     * Which streams are terminals.
+     * Which streams are terminals, and the terminal's properties.
      *
-     * @param columns width of the screen; 0 when unknown
-     * @param rows its height; 0 when unknown
-     * @param unicode whether it shows more letters than ASCII
+     * @param columns the screen width; 0 if unknown
+     * @param rows the screen height; 0 if unknown
+     * @param unicode whether the terminal can display non-ASCII characters
      */
     public record Tty(
             boolean in, boolean out, boolean err, int columns, int rows, boolean unicode) {
-        /** Pipes and files everywhere. */
+        /** No stream is a terminal. */
         public static final Tty NONE = new Tty(false, false, false, 0);
 
         public Tty(boolean in, boolean out, boolean err, int columns) {
@@ -50,12 +50,12 @@ public final class Console {
     private Predicate<String> pager = text -> false;
     private Asking asking = this::typedLine;
 
-    /** How a person is asked. */
+    /** Prompts the user for input. */
     public interface Asking {
         /**
-         * Shows the question and waits.
+         * Prints the question and waits for a line.
          *
-         * @return the line of the answer, without its end; empty when there was none
+         * @return the line without its terminator; empty if there is no input
          */
         String ask(String question);
     }
@@ -77,33 +77,34 @@ public final class Console {
         return tty;
     }
 
-    /** The window was resized. */
+    /** Records a new terminal size. */
     public void resize(int columns, int rows) {
         tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
     }
 
-    /** What finds out how large the window is now. */
+    /** Sets the action that {@link #measure} runs to query the terminal size. */
     public void measureThrough(Runnable action) {
         measuring = action;
     }
 
-    /** For what stays on the screen while the window may change. */
+    /** Refreshes the terminal size. Long-running commands call this before each redraw. */
     public void measure() {
         measuring.run();
     }
 
-    /** The room for a picture. */
+    /** Returns the screen area available for output. */
     public Screen screen() {
         return Screen.of(tty);
     }
 
-    /** The colours of standard output. */
+    /** Returns the colour support of standard output. */
     public Paint paint() {
         return capturing ? Paint.NONE : Paint.of(env, tty.out(), tty.unicode());
     }
 
     /**
-     * What an action writes to both streams, instead of showing it; nobody answers its questions.
+     * Runs an action and returns its output and error text instead of printing it. Prompts get an
+     * empty reply.
      */
     public String captured(Runnable action) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -122,15 +123,15 @@ public final class Console {
         return text.toString(StandardCharsets.UTF_8);
     }
 
-    /** A variable of the environment; empty when it is not set. */
+    /** Returns an environment variable, or an empty string if it is not set. */
     public String env(String name) {
         return env.getOrDefault(name, "");
     }
 
     /**
-     * Writes data to standard output.
+     * Writes data to standard output, escaping control characters on a terminal.
      *
-     * @throws CtlException {@link ExitCode#BROKEN_PIPE} when the reader went away
+     * @throws CtlException with {@link ExitCode#BROKEN_PIPE} if the pipe is closed
      */
     public void data(String text) {
         painted(tty.out() ? shown(text) : text);
@@ -142,8 +143,8 @@ public final class Console {
     }
 
     /**
-     * Writes what this package has drawn: its colours stay, and no text of others may be in it that
-     * did not go through {@link SafeText}.
+     * Writes text with its colour codes intact. Any untrusted part must already have passed through
+     * {@link SafeText}.
      */
     public void painted(String text) {
         boolean high = tty.rows() > 0 && text.lines().count() >= tty.rows();
@@ -152,7 +153,10 @@ public final class Console {
         }
     }
 
-    /** What shows texts that are higher than the screen; it answers false when it cannot. */
+    /**
+     * Sets the pager for output that is taller than the screen. The pager returns false if it
+     * cannot run.
+     */
     public void pageThrough(Predicate<String> other) {
         pager = other;
     }
@@ -169,15 +173,15 @@ public final class Console {
             boolean closed = why.contains("Bad file descriptor");
             throw new CtlException(
                     ExitCode.FAILED,
-                    "cannot write the output: " + (closed ? "it is closed" : why),
-                    closed ? "do not start pdctl with '>&-'" : "is the disk full?",
+                    "cannot write the output: " + (closed ? "standard output is closed" : why),
+                    closed ? "do not start pdctl with '>&-'" : "check whether the disk is full",
                     e);
         }
     }
 
     /**
-     * Shows a page in place of the one before it, drawn as {@link #painted} wants it. Each line is
-     * written over the old one, which does not flicker; lines that are too long end at the edge.
+     * Redraws the screen with text that is safe as for {@link #painted}. Lines are overwritten in
+     * place to avoid flicker, and long lines are clipped.
      */
     public void page(String text, boolean first) {
         if (!tty.out() || env("TERM").equals("dumb") || env("TERM").isEmpty()) {
@@ -188,17 +192,17 @@ public final class Console {
         write((first ? "\033[H\033[2J" : "\033[H") + "\033[?7l" + lines + "\033[J\033[?7h");
     }
 
-    /** Whether a person sees a question and can answer it. */
+    /** Returns whether a prompt is possible: standard input and standard error are terminals. */
     public boolean canAsk() {
         return tty.in() && tty.err();
     }
 
-    /** The answer of the person; empty where the question would not be seen. */
+    /** Prompts the user and returns the reply, or an empty string while output is captured. */
     public String ask(String question) {
         return capturing ? "" : asking.ask(question);
     }
 
-    /** From now on somebody else reads what the person types. */
+    /** Replaces the way in which the user is prompted. */
     public void askThrough(Asking other) {
         asking = other;
     }
@@ -212,17 +216,17 @@ public final class Console {
                 line.write(b);
             }
         } catch (IOException e) {
-            // Nobody can answer; no answer is a no.
+            // Treat an I/O error as an empty reply, which declines.
         }
         return line.toString(StandardCharsets.UTF_8).strip();
     }
 
-    /** Writes a remark to standard error; it never spoils the data. */
+    /** Writes a line to standard error, keeping it out of the data on standard output. */
     public void note(String text) {
         String safe = (tty.err() ? shown(text) : SafeText.lines(text)) + "\n";
         Paint paint = capturing ? Paint.NONE : Paint.of(env, tty.err(), tty.unicode());
         for (String head : paint.on() ? HEADS : List.<String>of()) {
-            // Only what this program writes in front of a line gets a colour.
+            // Colour only pdctl's own prefixes at the start of a line.
             Paint.Style style = head.equals("pdctl:") ? Paint.Style.BAD : Paint.Style.WARNING;
             safe = ("\n" + safe).replace("\n" + head, "\n" + paint.as(style, head)).substring(1);
         }
@@ -230,7 +234,7 @@ public final class Console {
             err.write(safe.getBytes(StandardCharsets.UTF_8));
             err.flush();
         } catch (IOException e) {
-            // With standard error gone there is nobody left to tell; the exit code still speaks.
+            // Standard error is closed, so only the exit code can report a failure.
         }
     }
 }

@@ -1,10 +1,13 @@
 package org.pdtoolkit.ctl.render;
 
-/** Marks what is new in a text that is shown again and again. */
+/** Highlights what changed between two runs of {@code watch}. */
 public final class Differences {
     private Differences() {}
 
-    /** The text, with the words marked that did not stand at the same place before. */
+    /**
+     * Returns the new text with each word highlighted that differs from the old text at the same
+     * position.
+     */
     public static String marked(String before, String now, Paint paint) {
         String[] old = before.split("\n", -1);
         String[] lines = now.split("\n", -1);
@@ -25,7 +28,7 @@ public final class Differences {
                 until++;
             }
             String word = line.substring(from, until);
-            // A word that became shorter leaves the rest of the old one behind it.
+            // A word that is only a prefix of the old word has changed too.
             boolean same =
                     before.startsWith(word, from)
                             && (until >= before.length() || before.charAt(until) == ' ' || blank);

@@ -3,11 +3,11 @@ package org.pdtoolkit.ctl.render;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes columns narrower by folding cells behind commas and blanks, never inside a word. */
+/** Narrows table columns by wrapping cells after commas and spaces, never inside a word. */
 final class Folding {
     private Folding() {}
 
-    /** Columns of the screen that a table takes. */
+    /** Returns the total width of a table, including the gaps. */
     static int total(List<Integer> widths) {
         int total = -Table.GAP.length();
         for (int width : widths) {
@@ -16,7 +16,9 @@ final class Folding {
         return total;
     }
 
-    /** Widths that fit; {@code null} when a word would have to be cut. */
+    /**
+     * Returns column widths that fit the screen, or {@code null} if a word would have to be split.
+     */
     static List<Integer> fitted(List<List<String>> lines, List<Integer> widths, int columns) {
         List<Integer> least = new ArrayList<>();
         for (int i = 0; i < widths.size(); i++) {
@@ -45,7 +47,7 @@ final class Folding {
         return fitted;
     }
 
-    /** The lines of a cell in a column of this width. */
+    /** Wraps a cell into lines of at most the given width. */
     static List<String> folded(String cell, int width) {
         if (SafeText.width(cell) <= width) {
             return List.of(cell);

@@ -6,19 +6,19 @@ import org.pdtoolkit.ctl.client.CtlException;
 
 /** The values of {@code --output}. */
 public enum Format {
-    /** Columns for people. */
+    /** A human-readable table. */
     TABLE("table"),
-    /** One indented JSON document, also for deeds. */
+    /** One indented JSON document, also for the results of writes. */
     JSON("json"),
-    /** One record a line, each a JSON document. */
+    /** One JSON document per record, each on its own line. */
     JSONL("jsonl"),
     /** One YAML document. */
     YAML("yaml"),
-    /** One record a line, for spreadsheets; the first line names the fields. */
+    /** Comma-separated values, with a header line of field names. */
     CSV("csv"),
-    /** The same with tabs, for {@code cut} and {@code awk}. */
+    /** Tab-separated values, for {@code cut} and {@code awk}. */
     TSV("tsv"),
-    /** What pd-ctl prints, byte for byte. */
+    /** The output of pd-ctl, byte for byte. */
     RAW("raw");
 
     private final String word;
@@ -27,12 +27,12 @@ public enum Format {
         this.word = word;
     }
 
-    /** As typed by the user. */
+    /** Returns the format's name on the command line. */
     public String word() {
         return word;
     }
 
-    /** All that can be typed. */
+    /** Returns the names of all formats. */
     public static List<String> words() {
         List<String> words = new ArrayList<>();
         for (Format format : values()) {
@@ -42,9 +42,9 @@ public enum Format {
     }
 
     /**
-     * Reads the value of {@code --output}.
+     * Parses the value of {@code --output}.
      *
-     * @throws CtlException when it is not one of the words
+     * @throws CtlException if it is not a format name
      */
     public static Format parse(String text) {
         for (Format format : values()) {

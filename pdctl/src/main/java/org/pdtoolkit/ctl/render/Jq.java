@@ -26,7 +26,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
-/** A compiled jq expression. The library behind it is large, so only {@code --jq} loads it. */
+/** A compiled jq expression. The jq library is large, so it is only loaded for {@code --jq}. */
 final class Jq {
     private static final Version VERSION = Versions.JQ_1_7;
     private static final int LONG_DIGITS_MAX = 18;
@@ -35,7 +35,9 @@ final class Jq {
     private final JsonQuery query;
 
     /**
-     * @throws CtlException when it is no jq expression
+     * Compiles an expression.
+     *
+     * @throws CtlException if it is invalid
      */
     Jq(String expression) {
         BuiltinFunctionLoader.getInstance().loadFunctions(VERSION, functions);
@@ -44,19 +46,19 @@ final class Jq {
         } catch (JsonProcessingException e) {
             throw wrong(expression, firstLine(e));
         }
-        String unknown = JqNames.unknown(query, functions);
+        String unknown = JqNames.unknown(expression, functions);
         if (!unknown.isEmpty()) {
-            throw wrong(expression, "there is no " + unknown);
+            throw wrong(expression, "undefined function or variable " + unknown);
         }
     }
 
     private static CtlException wrong(String expression, String why) {
         return CtlException.usage(
-                "'" + expression + "' is not a jq expression: " + why,
+                "'" + expression + "' is not a valid jq expression: " + why,
                 "for example: pdctl member --jq '.members[].name'");
     }
 
-    /** All that the expression makes of a value. */
+    /** Returns all results of the expression for a value. */
     List<Object> apply(Object tree) {
         List<Object> results = new ArrayList<>();
         try {
@@ -64,8 +66,8 @@ final class Jq {
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILED,
-                    "jq cannot do that with this answer: " + firstLine(e),
-                    "-o json without --jq shows the answer",
+                    "the jq expression failed on this response: " + firstLine(e),
+                    "run with -o json and without --jq to see the response",
                     e);
         }
         return results;
@@ -124,7 +126,7 @@ final class Jq {
         return node.isNull() ? null : node.asText();
     }
 
-    /** Whole results have no fraction, as in jq: 4 / 2 is 2. */
+    /** Formats a number, omitting the fraction of a whole number as jq does: 4 / 2 is 2. */
     private static String plain(JsonNode node) {
         if (node.isDouble() || node.isFloat()) {
             double value = node.doubleValue();

@@ -1,104 +1,179 @@
 package org.pdtoolkit.ctl.render;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import net.thisptr.jackson.jq.JsonQuery;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import net.thisptr.jackson.jq.Scope;
 
 /**
- * The functions and variables that a jq expression uses. The library looks for them only when the
- * expression runs, which would be after a change was made; and it shows its trees to nobody.
+ * Finds undefined functions and variables in a jq expression. jackson-jq resolves names only when
+ * the expression runs, which is after a write was sent, and its syntax tree is not public. This
+ * class therefore scans the tokens of an expression that has already compiled.
+ *
+ * <p>Scoping is left to the library: a name counts as defined if the expression binds it anywhere.
  */
 final class JqNames {
-    private static final String LIBRARY = "net.thisptr.jackson.jq.";
+    private static final String NAME = "[A-Za-z_]\\w*";
 
-    private final Set<String> used = new HashSet<>();
-    private final Set<String> known = new HashSet<>();
-    private final Scope functions;
+    /** Matches a comment, a number, a field, a name with an optional sigil, or one character. */
+    private static final Pattern TOKEN =
+            Pattern.compile("#.*|\\d+\\.?\\d*(?:[eE][-+]?\\d+)?|\\.?(?:[$@]\\s*)?" + NAME + "|\\S");
 
-    private JqNames(Scope functions) {
-        this.functions = functions;
-    }
+    /** Matches the text of a string up to the closing quote or the next interpolation. */
+    private static final Pattern STRING_PART =
+            Pattern.compile("(?:[^\"\\\\]++|\\\\[^(])*+(\"|\\\\\\()");
 
-    /** A name that stands for nothing, such as {@code nosuch/0} or {@code $x}; empty for none. */
-    static String unknown(JsonQuery query, Scope functions) {
-        JqNames names = new JqNames(functions);
-        try {
-            names.visit(query);
-        } catch (IllegalAccessException | RuntimeException e) {
-            // Then it shows when the expression runs.
-            return "";
+    private static final Set<String> KEYWORDS =
+            Set.of(
+                    "and", "or", "if", "then", "elif", "else", "end", "try", "catch", "reduce",
+                    "foreach", "break", "true", "false", "null", "import", "include", "module");
+
+    /** An open bracket, a string interpolation, or the whole expression. */
+    private static final class Group {
+        private final String opener;
+
+        /** The function whose arguments or parameters this group holds; otherwise null. */
+        private final String function;
+
+        /** Whether the group is nested in a pattern or a function signature. */
+        private final boolean insideBinding;
+
+        /** Whether the scan is in a pattern or signature that started in this group. */
+        private boolean binding;
+
+        private int arity = 1;
+
+        /** The number of function definitions whose closing semicolon is still to come. */
+        private int openDefinitions;
+
+        Group(String opener, String function, boolean insideBinding) {
+            this.opener = opener;
+            this.function = function;
+            this.insideBinding = insideBinding;
         }
-        names.used.removeAll(names.known);
-        return names.used.stream().sorted().findFirst().orElse("");
+
+        boolean bindsNames() {
+            return binding || insideBinding;
+        }
     }
 
-    private void visit(Object part) throws IllegalAccessException {
-        if (part instanceof List<?> list) {
-            for (Object item : list) {
-                visit(item);
+    private final String expression;
+    private final Scope builtins;
+    private final Deque<Group> groups = new ArrayDeque<>();
+    private final Set<String> used = new TreeSet<>();
+    private final Set<String> defined = new HashSet<>();
+    private int position;
+    private String previous = "";
+
+    private JqNames(String expression, Scope builtins) {
+        this.expression = expression;
+        this.builtins = builtins;
+        groups.push(new Group("", null, false));
+    }
+
+    /**
+     * Returns an undefined name, such as {@code nosuch/0} or {@code $x}, or an empty string if all
+     * names are defined.
+     */
+    static String unknown(String expression, Scope builtins) {
+        JqNames names = new JqNames(expression, builtins);
+        for (String token = names.next(); !token.isEmpty(); token = names.next()) {
+            names.accept(token);
+            names.previous = token;
+        }
+        names.used.removeAll(names.defined);
+        return names.used.stream().findFirst().orElse("");
+    }
+
+    /** Consumes the next token, skipping comments. Returns an empty string at the end. */
+    private String next() {
+        Matcher token = TOKEN.matcher(expression);
+        while (token.find(position)) {
+            position = token.end();
+            if (!token.group().startsWith("#")) {
+                return token.group().replaceAll("\\s", "");
             }
+        }
+        return "";
+    }
+
+    private void accept(String token) {
+        Group group = groups.element();
+        boolean objectKey = group.opener.equals("{") && Set.of("{", ",").contains(previous);
+        if (objectKey && token.matches(NAME)) {
             return;
         }
-        if (part == null
-                || part instanceof Enum<?>
-                || !part.getClass().getName().startsWith(LIBRARY)) {
-            return;
+        switch (token) {
+            case "\"" -> skipStringPart();
+            case "(", "[", "{" -> {
+                // In "reduce E as PATTERN (...)", the parenthesis ends the pattern.
+                group.binding &= !token.equals("(");
+                groups.push(new Group(token, null, group.bindsNames()));
+            }
+            case ")", "]", "}" -> closeGroup();
+            case "as", "label" -> group.binding = true;
+            case "def" -> {
+                group.binding = true;
+                group.openDefinitions++;
+            }
+            case "|", ":" -> group.binding = false;
+            case ";" -> {
+                if (group.openDefinitions > 0) {
+                    group.openDefinitions--;
+                } else {
+                    group.arity++;
+                }
+            }
+            default -> acceptName(token, group);
         }
-        switch (part.getClass().getSimpleName()) {
-            case "FunctionCall" -> use((String) field(part, "name"), size(part, "args"));
-            case "FormattingFilter" -> use("@" + field(part, "name"), 0);
-            case "VariableAccess" -> used.add("$" + field(part, "name"));
-            case "ValueMatcher" -> known.add("$" + field(part, "name"));
-            case "FieldMatcher" -> known.add("$" + text(field(part, "name")));
-            case "FunctionDefinition" -> define(part);
-            default -> {
-                // Only holds others.
+    }
+
+    private void acceptName(String token, Group group) {
+        if (token.matches("\\$" + NAME)) {
+            (group.bindsNames() ? defined : used).add(token);
+            if (group.bindsNames() && group.function != null) {
+                // The parameter $x also defines the function x.
+                defined.add(token.substring(1) + "/0");
+            }
+        } else if (token.matches("@?" + NAME) && !KEYWORDS.contains(token)) {
+            int afterName = position;
+            if (next().equals("(")) {
+                groups.push(new Group("(", token, group.bindsNames()));
+            } else {
+                position = afterName;
+                addFunction(token, 0, group.bindsNames());
             }
         }
-        for (Field field : part.getClass().getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()) {
-                field.setAccessible(true);
-                visit(field.get(part));
+    }
+
+    private void closeGroup() {
+        Group group = groups.pop();
+        if (group.function != null) {
+            addFunction(group.function, group.arity, group.insideBinding);
+        } else if (group.opener.equals("\\(")) {
+            skipStringPart();
+        }
+    }
+
+    private void skipStringPart() {
+        Matcher part = STRING_PART.matcher(expression).region(position, expression.length());
+        if (part.lookingAt()) {
+            position = part.end();
+            if (!part.group(1).equals("\"")) {
+                groups.push(new Group(part.group(1), null, false));
             }
         }
     }
 
-    private void use(String name, int arguments) {
-        if (functions.getFunction(name, arguments) == null) {
-            used.add(name + "/" + arguments);
+    private void addFunction(String name, int arity, boolean definition) {
+        if (definition) {
+            defined.add(name + "/" + arity);
+        } else if (builtins.getFunction(name, arity) == null) {
+            used.add(name + "/" + arity);
         }
-    }
-
-    /** Where it can be seen is left to the library: a name that exists somewhere is no slip. */
-    private void define(Object part) throws IllegalAccessException {
-        known.add(field(part, "fname") + "/" + size(part, "args"));
-        for (Object name : (List<?>) field(part, "args")) {
-            String text = name.toString();
-            known.add(text);
-            known.add((text.startsWith("$") ? text.substring(1) : text) + "/0");
-        }
-    }
-
-    /** {@code {$name}} in a pattern: the name is an expression there, a literal. */
-    private static String text(Object expression) {
-        return expression.toString().replace("\"", "");
-    }
-
-    private static int size(Object part, String list) throws IllegalAccessException {
-        return field(part, list) instanceof List<?> items ? items.size() : 0;
-    }
-
-    private static Object field(Object part, String name) throws IllegalAccessException {
-        for (Field field : part.getClass().getDeclaredFields()) {
-            if (field.getName().equals(name)) {
-                field.setAccessible(true);
-                return field.get(part);
-            }
-        }
-        throw new IllegalArgumentException(name);
     }
 }

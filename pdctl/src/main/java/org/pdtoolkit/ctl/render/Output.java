@@ -5,8 +5,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * Where one command shows its results, in the format that was chosen. A command may show several,
- * one after the other.
+ * Prints the results of one command in the selected format. A command may print several results.
  */
 public final class Output {
     private final Console console;
@@ -16,9 +15,11 @@ public final class Output {
     private boolean first = true;
 
     /**
-     * @param format {@code null} picks the one that fits the stream and the result
-     * @param jq an expression that makes something else of each result; {@code null} for none
-     * @throws CtlException when the expression is none, before the command has done anything
+     * Creates the output.
+     *
+     * @param format the format; {@code null} chooses by stream and result
+     * @param jq a filter for each result, or {@code null}
+     * @throws CtlException if the filter is invalid, before the command sends any request
      */
     public Output(Console console, Format format, String jq) {
         this.console = console;
@@ -26,7 +27,7 @@ public final class Output {
         this.jq = jq == null ? null : new Jq(jq);
     }
 
-    /** Shows a result. */
+    /** Prints a result. */
     public void show(View view) {
         boolean human = format == null && jq == null && view.humanOnTerminal();
         if (format == Format.TABLE || human && console.tty().out()) {
@@ -53,11 +54,14 @@ public final class Output {
             case YAML -> yaml(view.tree());
             case CSV -> cells(Records.of(view.tree()), false);
             case TSV -> cells(Records.of(view.tree()), true);
-            case TABLE -> throw new IllegalStateException("a table has colours");
+            case TABLE -> throw new IllegalStateException("tables are rendered separately");
         };
     }
 
-    /** What jq made. One list of its own is shown as its items where the format has lines. */
+    /**
+     * Formats the results of the jq filter. In a line-based format, a single list result is printed
+     * item by item.
+     */
     private String filtered(List<Object> results) {
         if (format == null) {
             return lines(results);
@@ -71,17 +75,17 @@ public final class Output {
             case YAML -> results.forEach(r -> text.append(yaml(r)));
             case CSV -> text.append(cells(items, false));
             case TSV -> text.append(cells(items, true));
-            case TABLE -> throw new IllegalStateException("a table has colours");
+            case TABLE -> throw new IllegalStateException("tables are rendered separately");
         }
         return text.toString();
     }
 
-    /** The only result, or the list of all. */
+    /** Returns the single result, or the whole list if there is not exactly one. */
     private static Object whole(List<Object> results) {
         return results.size() == 1 ? results.get(0) : results;
     }
 
-    /** As {@code jq -r} does it: text without quotes. */
+    /** Formats a value like {@code jq -r}: strings have no quotes. */
     private static String plain(Object value) {
         return value instanceof String text ? text : Json.compact(value);
     }

@@ -3,25 +3,25 @@ package org.pdtoolkit.ctl.render;
 import java.util.Map;
 
 /**
- * The colours of one stream, or none. Colour repeats what the words say and never says anything
- * alone, so that nothing is lost without it.
+ * Applies colours according to what a stream supports. Colour never carries information that the
+ * text lacks.
  */
 public final class Paint {
-    /** For streams without colours. */
+    /** The instance for streams without colour. */
     public static final Paint NONE = new Paint(0, true);
 
     private static final int FEW = 16;
     private static final int MANY = 256;
     private static final String RESET = "\033[0m";
 
-    /** What a text is, not how it looks. */
+    /** Semantic text styles, each mapped to an ANSI code. */
     public enum Style {
         GOOD("32"),
         BAD("1;31"),
         WARNING("33"),
         HEADING("1"),
         FAINT("2"),
-        /** Where a mistake would hurt: white on red. */
+        /** White on red, for a production context. */
         PRODUCTION("1;97;41"),
         CHANGED("7"),
         BAR("36");
@@ -43,8 +43,8 @@ public final class Paint {
     }
 
     /**
-     * What a stream may show. {@code NO_COLOR}, {@code CLICOLOR_FORCE} and {@code TERM} decide as
-     * they do for other programs.
+     * Detects the colour support of a stream, following the {@code NO_COLOR}, {@code
+     * CLICOLOR_FORCE} and {@code TERM} conventions.
      */
     static Paint of(Map<String, String> env, boolean terminal, boolean unicode) {
         String term = env.getOrDefault("TERM", "");
@@ -62,33 +62,39 @@ public final class Paint {
         return colours > 0;
     }
 
-    /** Whether the screen knows more letters than ASCII. */
+    /** Returns whether the terminal can display non-ASCII characters. */
     public boolean unicode() {
         return unicode;
     }
 
-    /** Text of others on one line, in letters that the screen has; it steers no terminal. */
+    /**
+     * Sanitizes untrusted text: escapes newlines, control characters and characters that the
+     * terminal cannot display.
+     */
     public String plain(String text) {
         String line = SafeText.oneLine(text);
         return unicode ? line : SafeText.ascii(line);
     }
 
-    /** Whether the 256 colours of xterm are there. */
+    /** Returns whether xterm's 256 colours are available. */
     public boolean many() {
         return colours >= MANY;
     }
 
-    /** The text in its style. */
+    /** Returns the text in the given style, or unchanged if colour is off. */
     public String as(Style style, String text) {
         return on() && !text.isEmpty() ? "\033[" + style.code + "m" + text + RESET : text;
     }
 
-    /** Text on one of xterm's 256 colours; only where there are {@link #many}. */
+    /**
+     * Returns the text in xterm 256-colour background and foreground colours. Requires {@link
+     * #many}.
+     */
     public String on(int background, int foreground, String text) {
         return "\033[48;5;" + background + ";38;5;" + foreground + "m" + text + RESET;
     }
 
-    /** A cell of a table: states that PD knows have a colour. */
+    /** Colours a table cell if its value is a known state, such as Up or Down. */
     String cell(String value) {
         if (!on()) {
             return value;

@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.render;
 
 /**
- * Amounts as cells of a picture, from nothing to the most. The colours grow lighter with the
- * amount, so they are told apart on dark and light screens and by people who see fewer colours;
- * where there are no colours, letters grow denser instead.
+ * The colour scale of heat maps and bars. Brightness increases with the value, so the scale works
+ * on dark and light backgrounds and for colour-blind users. Without colour, denser characters are
+ * used instead.
  */
 public final class Ramp {
-    // From dark blue over green to yellow, in the numbers of xterm.
+    // The xterm colour numbers from dark blue through green to yellow.
     private static final int[] COLOURS = {17, 18, 24, 30, 36, 72, 108, 150, 186, 228};
     private static final String SHADES = " ░▒▓█";
     private static final String LETTERS = ".:-=+*oO#@";
@@ -18,10 +18,10 @@ public final class Ramp {
     }
 
     /**
-     * A row of cells.
+     * Renders a row of cells.
      *
-     * @param levels from 0 to 1; below 0 for a cell that stays empty
-     * @param width columns of each cell
+     * @param levels values from 0 to 1; a negative value leaves the cell empty
+     * @param width the width of each cell in columns
      */
     public String row(double[] levels, int width) {
         StringBuilder row = new StringBuilder();
@@ -57,7 +57,7 @@ public final class Ramp {
         return signs.substring(step, step + 1).repeat(count);
     }
 
-    /** All steps side by side, for the line that explains them. */
+    /** Renders all steps of the scale, for the legend. */
     public String scale() {
         double[] levels = new double[steps()];
         for (int i = 0; i < levels.length; i++) {
@@ -66,7 +66,7 @@ public final class Ramp {
         return row(levels, 1);
     }
 
-    /** A bar of {@code width} columns, filled up to a share of it. */
+    /** Renders a bar of {@code width} columns, filled to the given fraction. */
     public String bar(double share, int width) {
         double bounded = Math.max(0, Math.min(1, share));
         if (!paint.unicode()) {

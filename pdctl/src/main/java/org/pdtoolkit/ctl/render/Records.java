@@ -8,17 +8,20 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
 
-/** A JSON value seen as records with flat fields: what a line of a spreadsheet can hold. */
+/** Flattens a JSON value into records with flat fields, for tables and CSV. */
 final class Records {
-    /** What has more to say than a list, its length and where it goes on is a thing of its own. */
+    /**
+     * An object with more fields than this is a record, not a wrapper around a list with a count
+     * and a page token.
+     */
     private static final int WRAPPER_FIELDS_MAX = 5;
 
     private Records() {}
 
     /**
-     * The items of a list, also of one that an object only wraps, as PD does with {@code
-     * {"count":2,"regions":[...]}}. Everything else is one record. What has an id of its own is a
-     * thing, not a wrapper.
+     * Returns the items of a list, or of the list in a wrapper object such as {@code
+     * {"count":2,"regions":[...]}}. Any other value is a single record, including an object that
+     * has an id field.
      */
     static List<?> of(Object tree) {
         if (tree instanceof List<?> list) {
@@ -47,7 +50,7 @@ final class Records {
         return wraps ? found : List.of(tree);
     }
 
-    /** The fields of a record; those of objects inside it are named with a dot. */
+    /** Returns the fields of a record. Nested fields get dotted names. */
     static Map<String, Object> fields(Object record) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (record instanceof Map<?, ?> map) {
@@ -73,7 +76,7 @@ final class Records {
         }
     }
 
-    /** The names of all fields, each where it first appears. */
+    /** Returns the field names of all records, in order of first appearance. */
     static Set<String> names(List<Map<String, Object>> records) {
         Set<String> names = new LinkedHashSet<>();
         for (Map<String, Object> record : records) {
@@ -82,7 +85,7 @@ final class Records {
         return names;
     }
 
-    /** A value in one cell; a list of plain values is separated by commas. */
+    /** Formats a value for one cell. A list of scalars is comma-separated. */
     static String cell(Object value) {
         if (value == null) {
             return "";

@@ -3,20 +3,20 @@ package org.pdtoolkit.ctl.render;
 import org.jline.utils.WCWidth;
 
 /**
- * Text from a server on its way to a terminal. Control characters could move the cursor, change the
- * title or reorder the line, so they are shown as escapes instead.
+ * Sanitizes server-supplied text for a terminal. Control characters are escaped, because they could
+ * move the cursor, change the window title or reorder the line.
  */
 public final class SafeText {
     private static final int ASCII_END = 0x80;
 
     private SafeText() {}
 
-    /** Keeps line ends and tabs, escapes all other control characters. */
+    /** Escapes all control characters except newlines and tabs. */
     public static String lines(String text) {
         return escaped(text, true);
     }
 
-    /** Escapes line ends and tabs as well. */
+    /** Escapes all control characters, including newlines and tabs. */
     public static String oneLine(String text) {
         return escaped(text, false);
     }
@@ -41,7 +41,7 @@ public final class SafeText {
         return safe == null ? text : safe.toString();
     }
 
-    /** C0, C1, DEL, and the characters that change the direction of the text around them. */
+    /** Returns true for C0, C1, DEL, Unicode line separators and bidirectional controls. */
     private static boolean isControl(char c) {
         return c < 0x20
                 || c >= 0x7f && c < 0xa0
@@ -53,7 +53,7 @@ public final class SafeText {
                 || c == 0x200f;
     }
 
-    /** The same in ASCII alone, for a terminal that shows no other letters. */
+    /** Escapes all non-ASCII characters, for a terminal without Unicode support. */
     static String ascii(String text) {
         StringBuilder plain = null;
         for (int i = 0; i < text.length(); i++) {
@@ -68,7 +68,7 @@ public final class SafeText {
         return plain == null ? text : plain.toString();
     }
 
-    /** Columns that a line takes on a terminal; East Asian wide characters take two. */
+    /** Returns the display width of a line. East Asian wide characters take two columns. */
     public static int width(String line) {
         int width = 0;
         for (int i = 0; i < line.length(); ) {
@@ -80,11 +80,11 @@ public final class SafeText {
     }
 
     private static int width(int c) {
-        // JLine's table is loaded only where a letter needs it.
+        // Load JLine's width table only for non-ASCII characters.
         return c < ASCII_END ? 1 : Math.max(0, WCWidth.wcwidth(c));
     }
 
-    /** The beginning of a line that has room in so many columns. */
+    /** Truncates a line to the given display width. */
     public static String cut(String line, int columns) {
         int width = 0;
         for (int i = 0; i < line.length(); ) {
@@ -98,7 +98,10 @@ public final class SafeText {
         return line;
     }
 
-    /** Exactly this wide, with a blank at the end; {@code ~} stands for what has no room. */
+    /**
+     * Pads or truncates a line to exactly this width, ending in a space. A {@code ~} marks
+     * truncation.
+     */
     public static String cell(String line, int columns) {
         String shown = width(line) < columns ? line : cut(line, columns - 2) + "~";
         return shown + " ".repeat(Math.max(0, columns - width(shown)));

@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.render;
 
 /**
- * The room there is for a picture.
+ * The screen area available for output.
  *
- * @param columns 0 when unknown or unlimited
- * @param rows without the one where the next prompt stands
+ * @param columns the width; 0 if unknown or unlimited
+ * @param rows the height, excluding the row for the next prompt
  */
 public record Screen(int columns, int rows) {
     private static final int USUAL_COLUMNS = 80;
@@ -15,7 +15,7 @@ public record Screen(int columns, int rows) {
         return new Screen(tty.columns(), Math.max(1, rows - 1));
     }
 
-    /** For what must have some width. */
+    /** Returns the width, or 80 if it is unknown. */
     public int width() {
         return columns > 0 ? columns : USUAL_COLUMNS;
     }

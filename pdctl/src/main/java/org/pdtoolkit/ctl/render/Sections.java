@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.render;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Parts of a page that share the lines of a screen: the longest ones give way. */
+/** Fits several sections onto one screen by truncating the longest ones. */
 public final class Sections {
     private static final int LINES_MIN = 2;
 
@@ -19,7 +19,7 @@ public final class Sections {
         this.paint = paint;
     }
 
-    /** The first line of the page. */
+    /** Adds a header line above the sections. */
     public void head(String text) {
         head.add(paint.as(Paint.Style.HEADING, cut(text)));
     }
@@ -29,10 +29,10 @@ public final class Sections {
     }
 
     /**
-     * A part of the page; without lines it is left out.
+     * Adds a section. An empty section is omitted.
      *
-     * @param weight how many lines it may keep for one of a part that weighs 1
-     * @param lines drawn already, free of texts that steer the terminal
+     * @param weight the section's relative share of the screen lines
+     * @param lines the rendered lines, already sanitized
      */
     public void section(String title, int weight, List<String> lines) {
         if (!lines.isEmpty()) {
@@ -40,7 +40,7 @@ public final class Sections {
         }
     }
 
-    /** The page, no higher than the screen if that can be. */
+    /** Renders the sections, fitting them to the screen height if possible. */
     public String text() {
         int[] shown = linesOf(parts.size());
         List<String> page = new ArrayList<>(head);
@@ -58,7 +58,10 @@ public final class Sections {
         return String.join("\n", page) + "\n";
     }
 
-    /** How many lines the first parts get; on a low screen the last parts are left out. */
+    /**
+     * Returns the number of lines for each of the first {@code count} sections. Drops trailing
+     * sections if the screen is too short.
+     */
     private int[] linesOf(int count) {
         int[] shown = parts.stream().limit(count).mapToInt(part -> part.lines().size()).toArray();
         while (total(shown) > screen.rows() - head.size()) {
@@ -79,7 +82,7 @@ public final class Sections {
         return (double) shown[part] / parts.get(part).weight();
     }
 
-    /** With a blank line and a title for each part. */
+    /** Returns the total height, including a blank line and a title per section. */
     private static int total(int[] shown) {
         int total = 2 * shown.length;
         for (int lines : shown) {

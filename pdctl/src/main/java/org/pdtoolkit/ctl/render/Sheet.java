@@ -7,11 +7,12 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * Records as lines of cells, for spreadsheets and {@code cut}. A text that a spreadsheet would take
- * for a formula gets an apostrophe in front: a label of a store must not run on somebody's desk.
+ * Writes records as CSV or TSV. To prevent formula injection, for example through a store label, a
+ * cell that a spreadsheet would evaluate is prefixed with an apostrophe.
  */
 final class Sheet {
-    // Spreadsheets of East Asia take the wide forms as well.
+    // The characters that start a formula, including the full-width forms that East Asian
+    // spreadsheets accept.
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
     private static final String NUMBER = "[-+]?\\d+(\\.\\d+)?";
 
@@ -22,7 +23,10 @@ final class Sheet {
         this.tabs = tabs;
     }
 
-    /** The lines of some records, below a line with their names unless that is there already. */
+    /**
+     * Formats records, preceded by a header line unless the previous header already covers their
+     * fields.
+     */
     String text(List<?> items) {
         List<Map<String, Object>> records = new ArrayList<>();
         for (Object item : items) {
@@ -62,7 +66,7 @@ final class Sheet {
             if (FORMULA_STARTS.indexOf(c) >= 0) {
                 return cell.matches(NUMBER) ? cell : "'" + cell;
             }
-            // Programs that read tabs take quotes and blanks at the front away.
+            // Skip leading spaces and quotes, because programs that import TSV strip them.
             if (c != ' ' && c != '"') {
                 return cell;
             }
@@ -70,7 +74,7 @@ final class Sheet {
         return cell;
     }
 
-    /** RFC 4180: quotes where they are needed, and doubled inside. */
+    /** Quotes a CSV cell if needed, following RFC 4180. */
     private static String quoted(String cell) {
         for (int i = 0; i < cell.length(); i++) {
             if (",\"\r\n".indexOf(cell.charAt(i)) >= 0) {
@@ -80,7 +84,7 @@ final class Sheet {
         return cell;
     }
 
-    /** No cell may hold a tab or a line end, so that every line has all its columns. */
+    /** Escapes tabs and newlines in a TSV cell, so that every line has the same columns. */
     private static String escaped(String cell) {
         return cell.replace("\\", "\\\\")
                 .replace("\t", "\\t")

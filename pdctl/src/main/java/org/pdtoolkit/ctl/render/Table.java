@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Columns under headings. When they do not fit into the screen, lists in cells go on below, and
- * when that is not enough each row becomes a block of lines: nothing is ever cut off.
+ * A text table that is never truncated. If it is too wide, cells are wrapped; if it is still too
+ * wide, each row is printed as a block of lines.
  *
- * @param headings may be empty: then there is no heading line
- * @param rows each as long as the headings, or of any length when there are none
+ * @param headings the column headings; empty for no heading line
+ * @param rows the rows, each as long as the headings if there are any
  */
 public record Table(List<String> headings, List<List<String>> rows) {
     static final String GAP = "  ";
@@ -20,7 +20,10 @@ public record Table(List<String> headings, List<List<String>> rows) {
         rows = List.copyOf(rows);
     }
 
-    /** A generic view: records as columns, one thing as names and values. */
+    /**
+     * Builds a generic table from JSON: one row per record for a list, or name and value rows for a
+     * single object.
+     */
     public static Table of(Object tree) {
         List<?> items = Records.of(tree);
         boolean one = items.size() == 1 && items.get(0) == tree;
@@ -48,9 +51,9 @@ public record Table(List<String> headings, List<List<String>> rows) {
     }
 
     /**
-     * The text, one newline after each line.
+     * Renders the table, with a newline after each line.
      *
-     * @param columns width of the screen; 0 when it is unknown or unlimited
+     * @param columns the screen width; 0 if unknown or unlimited
      */
     public String text(int columns, Paint paint) {
         List<List<String>> lines = new ArrayList<>();
@@ -87,7 +90,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
         return widths;
     }
 
-    /** Cells that are wider than their column go on below. */
+    /** Renders aligned columns, wrapping cells that are wider than their column. */
     private String aligned(List<List<String>> lines, List<Integer> widths, Paint paint) {
         StringBuilder text = new StringBuilder();
         boolean heading = !headings.isEmpty();

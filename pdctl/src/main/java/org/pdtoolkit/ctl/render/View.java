@@ -4,30 +4,30 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
 
-/** One result, able to show itself in each {@link Format}. */
+/** A command result that can be printed in every {@link Format}. */
 public interface View {
-    /** What pd-ctl prints, with the final newline. */
+    /** Returns the output of pd-ctl, including the final newline. */
     String raw();
 
-    /** The value that JSON output shows; see {@link Json}. */
+    /** Returns the value for JSON output; see {@link Json}. */
     Object tree();
 
-    /** What people see. */
+    /** Returns the human-readable table. */
     default Table table() {
         return Table.of(tree());
     }
 
-    /** The table, or another picture that fits into the screen. */
+    /** Renders the result for the screen, by default as its table. */
     default String drawn(Screen screen, Paint paint) {
         return table().text(screen.columns(), paint);
     }
 
-    /** Whether a terminal gets the table when nobody chose a format. */
+    /** Returns whether the table is the default format on a terminal. */
     default boolean humanOnTerminal() {
         return false;
     }
 
-    /** A body that is shown as it came. */
+    /** Returns a view that prints a response body unchanged. */
     static View body(String raw) {
         return new View() {
             @Override
@@ -42,7 +42,9 @@ public interface View {
         };
     }
 
-    /** A deed that was done: pd-ctl's word, and details for JSON. */
+    /**
+     * Returns the result of a successful write: pd-ctl's "Success!", plus details in JSON output.
+     */
     static View success(Map<String, ?> details) {
         return new View() {
             @Override

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import org.pdtoolkit.ctl.client.Json;
 
-/** A JSON value as YAML. All texts stand in quotes: a key such as 74E5 is no number. */
+/**
+ * Formats a JSON value as YAML. All strings are quoted, so that a key such as 74E5 is not read as a
+ * number.
+ */
 final class Yaml {
     private static final YAMLFactory FACTORY =
             YAMLFactory.builder()
@@ -21,7 +24,10 @@ final class Yaml {
         return text.endsWith("\n") ? text : text + "\n";
     }
 
-    /** Ids are names in some answers of PD; without quotes they would turn into numbers. */
+    /**
+     * Quotes field names that do not start with a letter. Some PD responses use ids as field names,
+     * which would be read as numbers.
+     */
     private static final class NamesInQuotes extends StringQuotingChecker.Default {
         private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 /**
- * Puts what a command found onto the user's streams: formats, tables, safe text.
+ * Prints command results: output formats, tables, colours and sanitizing of untrusted text.
  *
- * <p>Start reading at {@link org.pdtoolkit.ctl.render.Console}.
+ * <p>Start with {@link org.pdtoolkit.ctl.render.Console}.
  */
 package org.pdtoolkit.ctl.render;

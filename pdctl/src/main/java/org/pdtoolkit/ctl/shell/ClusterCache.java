@@ -8,20 +8,20 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * What the shell knows of its cluster, for the prompt and for completion. A look is at most two
- * seconds old, or as old as it must be: nobody waits for PD longer than the budget.
+ * Caches the member list for the shell's prompt and completion. An entry is refreshed after two
+ * seconds, but a caller waits only briefly for the refresh and then gets the stale entry.
  *
- * <p>Thread: any. One daemon thread at a time asks PD.
+ * <p>Thread-safe. At most one daemon thread queries PD at a time.
  */
 final class ClusterCache {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
     static final Duration BUDGET = Duration.ofMillis(150);
 
     /**
-     * The last answer.
+     * The result of the last refresh.
      *
-     * @param members the last list that was read, {@code null} before the first
-     * @param reachable whether the last attempt succeeded
+     * @param members the last member list that was read; {@code null} before the first
+     * @param reachable whether the last refresh succeeded
      */
     record Look(Members members, boolean reachable) {}
 
@@ -40,7 +40,9 @@ final class ClusterCache {
     }
 
     /**
-     * @param budget how long somebody waits for an answer
+     * Creates a cache.
+     *
+     * @param budget the longest time that a caller waits for a refresh
      */
     ClusterCache(Connection connection, Duration budget) {
         this.client = new PdClient(connection);
@@ -51,12 +53,15 @@ final class ClusterCache {
         return client.connection();
     }
 
-    /** Runs on the asking thread when an answer comes after somebody left without it. */
+    /**
+     * Sets a callback that runs on the refresh thread if a refresh finishes after a caller stopped
+     * waiting.
+     */
     synchronized void onLateAnswer(Runnable action) {
         onLateAnswer = action;
     }
 
-    /** Starts asking, so that the answer is there when it is needed. */
+    /** Starts a background refresh unless one is running. */
     synchronized void prefetch() {
         if (!asking) {
             asking = true;
@@ -66,12 +71,12 @@ final class ClusterCache {
         }
     }
 
-    /** The last answer, however old. */
+    /** Returns the cached state without refreshing it. */
     synchronized Look last() {
         return look;
     }
 
-    /** The state of the cluster, fresh if PD answers within the budget. */
+    /** Returns the cluster state, refreshed if it has expired and PD responds within the budget. */
     synchronized Look look() {
         long end = System.nanoTime() + budget.toNanos();
         if (looked && System.nanoTime() - lookedAtNanos < FRESH_NANOS) {
@@ -91,7 +96,7 @@ final class ClusterCache {
         return look;
     }
 
-    /** The next look asks PD again: a command may have changed the cluster. */
+    /** Expires the cached state, because a command may have changed the cluster. */
     synchronized void expire() {
         looked = false;
     }
@@ -101,7 +106,7 @@ final class ClusterCache {
         try {
             members = Members.parse(client.get("get the members", Members.PATH).body());
         } catch (CtlException e) {
-            // The prompt shows that PD is out of reach; the next command will say why.
+            // The prompt shows that PD is unreachable, and the next command reports the cause.
         }
         Runnable late;
         synchronized (this) {

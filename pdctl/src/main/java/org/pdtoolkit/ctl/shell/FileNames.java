@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Names of files for who types one, as a shell completes them. */
+/** Completes file names in the shell. */
 final class FileNames {
     private static final int NAMES_MAX = 1_000;
 
     private FileNames() {}
 
     /**
-     * What is in the folder that was typed so far; folders end with a slash.
+     * Lists the directory part of the typed word. Directory names end with a slash.
      *
-     * @param begun the letters of the word
-     * @param home what {@code ~} stands for
+     * @param begun the typed part of the word
+     * @param home the expansion of {@code ~}
      */
     static List<String> of(String begun, String home) {
         String folder = begun.substring(0, begun.lastIndexOf('/') + 1);
@@ -34,7 +34,7 @@ final class FileNames {
                 }
             }
         } catch (IOException | InvalidPathException e) {
-            // There is no such folder, so nothing can follow.
+            // The directory cannot be read, so there are no candidates.
         }
         Collections.sort(names);
         return names;

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.pdtoolkit.ctl.render.Console;
 
-/** Where the shell keeps its history: a file that only its user can read. */
+/** Prepares the shell's history file, which only its owner can read. */
 final class HistoryFile {
     private HistoryFile() {}
 
     /**
-     * Creates the file if need be.
+     * Creates the file if needed.
      *
-     * @return the file, or {@code null} when history cannot be kept there safely
+     * @return the file, or {@code null} if it cannot be created safely
      */
     static Path prepare(Console console) {
         String state = console.env("XDG_STATE_HOME");
@@ -45,7 +45,7 @@ final class HistoryFile {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             return file;
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            // A shell without history is better than none.
+            // Run the shell without saving history.
             return null;
         }
     }

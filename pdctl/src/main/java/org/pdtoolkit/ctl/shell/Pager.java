@@ -5,11 +5,12 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.ctl.render.Console;
 
-/** Shows what is higher than the screen in the pager of the user, as other shells do. */
+/** Shows long output in the user's pager. */
 final class Pager {
     private static final String USUAL = "less";
 
-    // The shell of the system takes the command apart.
+    // Runs the pager through sh, which splits the command into words. Exits with 127 if the pager
+    // is not installed.
     private static final String RUN = "command -v ${0%% *} >/dev/null || exit 127; exec $0";
     private static final int NOT_FOUND = 127;
 
@@ -19,7 +20,7 @@ final class Pager {
         this.console = console;
     }
 
-    /** Returns when the person has left the pager; false when there is none. */
+    /** Shows the text and waits for the pager to exit. Returns false if no pager is available. */
     boolean show(String text) {
         String own = console.env("PDCTL_PAGER");
         String command = own.isEmpty() ? console.env("PAGER") : own;
@@ -31,14 +32,14 @@ final class Pager {
                 new ProcessBuilder("sh", "-c", RUN, command)
                         .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                         .redirectError(ProcessBuilder.Redirect.INHERIT);
-        // Colours as they are, and no pager for what fits after all.
+        // Make less pass colours through, and exit if the text fits on one screen.
         builder.environment().putIfAbsent("LESS", "FRX");
         try {
             Process process = builder.start();
             try (OutputStream to = process.getOutputStream()) {
                 to.write(text.getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
-                // The person has seen enough.
+                // The user quit the pager before the end of the text.
             }
             return process.waitFor() != NOT_FOUND;
         } catch (IOException e) {

@@ -6,13 +6,16 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.render.Paint;
 import org.pdtoolkit.ctl.render.SafeText;
 
-/** The prompt: which cluster this is, as its user knows it, and who leads it. */
+/** Builds the shell prompt from the context name or address and the current leader. */
 final class Prompt {
     private static final int NAME_COLUMNS_MAX = 32;
 
     private Prompt() {}
 
-    /** For example {@code 10.0.1.5:2379 (pd1)> }, or {@code prod (pd1)> } in a context. */
+    /**
+     * Returns a prompt such as {@code 10.0.1.5:2379 (pd1)> } or, with a context, {@code prod (pd1)>
+     * }.
+     */
     static String of(Settings settings, ClusterCache.Look look, Paint paint) {
         Context context = settings.context();
         String name = context.name().isEmpty() ? address(settings) : context.name();
@@ -29,7 +32,7 @@ final class Prompt {
     private static String state(ClusterCache.Look look) {
         Members members = look.members();
         if (!look.reachable()) {
-            return "no answer";
+            return "no response";
         }
         return members.leader().isEmpty() ? "no leader" : members.leader();
     }

@@ -24,8 +24,8 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.NamesCommand;
 
 /**
- * Reads lines from a person and runs them until Ctrl-D or {@code exit}. Ctrl-C drops the line or
- * breaks off the command, never the shell.
+ * The interactive shell. Reads and runs commands until Ctrl-D or {@code exit}. Ctrl-C discards the
+ * line or cancels the command, but does not exit.
  */
 public final class Shell {
     private static final int HISTORY_LINES_MAX = 10_000;
@@ -58,45 +58,50 @@ public final class Shell {
                         .variable(LineReader.HISTORY_SIZE, HISTORY_LINES_MAX)
                         .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX)
                         .variable(LineReader.SECONDARY_PROMPT_PATTERN, "> ")
-                        // Keys of TiKV contain '!'; nothing may be replaced behind one's back.
+                        // Disable history expansion, because TiKV keys may contain '!'.
                         .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                         .option(LineReader.Option.CASE_INSENSITIVE, true)
                         .option(LineReader.Option.HISTORY_IGNORE_SPACE, true);
         if (history != null) {
             builder.variable(LineReader.HISTORY_FILE, history);
         }
-        // As in bash: list what is possible, insert only what is certain, and guess nothing.
+        // Complete like bash: list the candidates, insert only their common prefix, and do not
+        // correct typos.
         builder.option(LineReader.Option.AUTO_MENU, false)
                 .option(LineReader.Option.COMPLETE_MATCHER_TYPO, false);
         this.reader = builder.build();
         cluster.onLateAnswer(this::showNewPrompt);
     }
 
-    /** Runs the shell on the terminal of the process. */
+    /** Runs the shell on the process's terminal. */
     public static ExitCode run(Session session) {
-        // The library logs through java.util.logging; a person at the prompt gains nothing by it.
+        // Silence JLine's logging, which is of no use at the prompt.
         java.util.logging.Logger.getLogger("org.jline").setLevel(java.util.logging.Level.OFF);
         ClusterCache cluster = new ClusterCache(session.settings().connection());
-        // PD answers while the terminal is being set up.
+        // Fetch the members while the terminal is being set up.
         cluster.prefetch();
         try (Terminal terminal = terminal()) {
             Shell shell =
                     new Shell(session, terminal, cluster, HistoryFile.prepare(session.console()));
             Runtime.getRuntime().addShutdownHook(new Thread(shell::leaveLine, "pdctl-leave"));
             if (terminal instanceof DumbTerminal) {
-                // It does not hear of Ctrl-C by itself, and the process would end.
+                // A dumb terminal does not install a SIGINT handler, so Ctrl-C would end the
+                // process.
                 Signals.register("INT", shell::interruptDumb);
             }
             return shell.loop();
         } catch (IOException e) {
             throw new CtlException(
-                    ExitCode.FAILED, "cannot use the terminal", "give a command instead", e);
+                    ExitCode.FAILED,
+                    "cannot open the terminal",
+                    "pass a command as arguments instead",
+                    e);
         }
     }
 
     private static Terminal terminal() throws IOException {
-        // Asked what it can do, a terminal that is far away answers when the person types already,
-        // and the answer would stand in the line.
+        // Disable the grapheme cluster query. A remote terminal may reply after the user has
+        // started typing, and the reply would appear in the line.
         return TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build();
     }
 
@@ -133,8 +138,8 @@ public final class Shell {
     }
 
     /**
-     * A shell that is killed while a line is typed leaves the terminal to others: without this the
-     * arrows would send them other codes, and what they paste would have marks around it.
+     * Shutdown hook that resets the terminal if the shell is killed while reading a line. Otherwise
+     * application cursor keys and bracketed paste would stay enabled.
      */
     private void leaveLine() {
         if (reading && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
@@ -143,8 +148,9 @@ public final class Shell {
     }
 
     /**
-     * The system edits the line of a dumb terminal and has dropped it already. Interrupting the
-     * reader as well would drop the start of the next line, if that arrives before the signal.
+     * Handles Ctrl-C on a dumb terminal, where the tty driver has already discarded the line.
+     * Interrupting the reader too would lose the start of the next line if that arrives before the
+     * signal.
      */
     private void interruptDumb() {
         boolean quoteOpen = reader.getBuffer().toString().contains("\n");
@@ -156,7 +162,7 @@ public final class Shell {
         }
     }
 
-    /** What comes next starts behind the ^C that the terminal shows, on a line of its own. */
+    /** Cancels the running command and starts a new line after the echoed ^C. */
     private void breakOff() {
         terminal.writer().println();
         terminal.flush();
@@ -171,7 +177,7 @@ public final class Shell {
         return Prompt.of(session.settings(), look, session.console().paint());
     }
 
-    /** Several lines come at once when they are pasted; they end at the first that fails. */
+    /** Runs one line, or several pasted lines up to the first failure. */
     private void run(List<String> lines) {
         for (int i = 0; i < lines.size() && !session.ended(); i++) {
             String line = lines.get(i);
@@ -182,13 +188,13 @@ public final class Shell {
             List<String> rest = lines.subList(i + 1, lines.size());
             long left = rest.stream().filter(l -> !l.isBlank()).count();
             if (exit != ExitCode.OK && left > 0) {
-                session.console().note("note: " + left + " more of the pasted lines did not run");
+                session.console().note("note: " + left + " remaining pasted line(s) skipped");
                 return;
             }
         }
     }
 
-    /** The answer to a question in the middle of a command; it does not get into the history. */
+    /** Prompts for input during a command. The reply is not added to the history. */
     private String ask(String question) {
         reader.setVariable(LineReader.DISABLE_HISTORY, true);
         try {
@@ -200,19 +206,19 @@ public final class Shell {
         }
     }
 
-    /** Replaces the prompt of the line that is being typed. */
+    /** Redraws the prompt of the line that is being edited. */
     private void showNewPrompt() {
         if (reader instanceof LineReaderImpl live) {
             live.setPrompt(prompt(cluster.last()));
             try {
                 live.callWidget(LineReader.REDISPLAY);
             } catch (IllegalStateException e) {
-                // The line was finished meanwhile; the next one asks anew.
+                // The line was already submitted. The next line gets a fresh prompt.
             }
         }
     }
 
-    /** For completion: what does not come at once is not worth waiting for. */
+    /** Returns completion candidates from the cluster, or none if PD does not respond quickly. */
     private List<String> names(Live live) {
         if (live == Live.MEMBERS) {
             Members members = cluster.look().members();

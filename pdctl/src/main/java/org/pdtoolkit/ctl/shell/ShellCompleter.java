@@ -10,9 +10,9 @@ import org.jline.reader.ParsedLine;
 import org.pdtoolkit.ctl.cli.Live;
 import org.pdtoolkit.ctl.command.Completion;
 
-/** Offers JLine what the command model and the cluster know. */
+/** Supplies JLine with completion candidates from the command tree and the cluster. */
 final class ShellCompleter implements Completer {
-    /** Variable of the reader: the line whose continuations are being shown. */
+    /** The reader variable that holds the line for which candidates are currently listed. */
     static final String SHOWN_FOR = "pdctl-completions-shown-for";
 
     private final Map<String, String> aliases;
@@ -20,7 +20,9 @@ final class ShellCompleter implements Completer {
     private final String home;
 
     /**
-     * @param home of the person, for names of files
+     * Creates a completer.
+     *
+     * @param home the user's home directory, for completing file names
      */
     ShellCompleter(Map<String, String> aliases, Function<Live, List<String>> names, String home) {
         this.home = home;
@@ -35,7 +37,7 @@ final class ShellCompleter implements Completer {
         String begun = line.word().substring(0, line.wordCursor());
         Function<Live, List<String>> known =
                 live -> live == Live.FILES ? FileNames.of(begun, home) : names.apply(live);
-        // The list shows what differs, not the folder that all of them are in.
+        // List file names without their common directory.
         int folder = begun.lastIndexOf('/') + 1;
         for (Completion.Word word : Completion.of(aliases, before, begun, known)) {
             boolean complete = !word.text().endsWith("/");

@@ -10,7 +10,7 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.pdtoolkit.ctl.command.Completion;
 
-/** Colours the line that is being typed: commands, flags, and a first word that is no command. */
+/** Highlights commands, flags and an unknown command name in the line being edited. */
 final class ShellHighlighter extends DefaultHighlighter {
     private static final AttributedStyle COMMAND = AttributedStyle.BOLD;
     private static final AttributedStyle FLAG =
@@ -29,7 +29,8 @@ final class ShellHighlighter extends DefaultHighlighter {
     @Override
     public AttributedString highlight(LineReader reader, String line) {
         reader.setTailTip("");
-        // Behind a blank JLine would wipe out the list of what can follow, to show a hint there.
+        // Disable the hint while candidates are listed, because after a space JLine would erase the
+        // list to show it.
         boolean listed = line.equals(reader.getVariable(ShellCompleter.SHOWN_FOR));
         reader.setAutosuggestion(
                 listed ? LineReader.SuggestionType.NONE : LineReader.SuggestionType.TAIL_TIP);
@@ -62,7 +63,7 @@ final class ShellHighlighter extends DefaultHighlighter {
             before.add(word);
         }
         if (line.endsWith(" ") && !before.isEmpty()) {
-            // Shown behind the cursor until something is typed there.
+            // Show the remaining arguments as a hint after the cursor.
             reader.setTailTip(Completion.hint(aliases, before));
         }
         return text.toAttributedString();

@@ -7,7 +7,7 @@ import org.jline.reader.impl.DefaultParser;
 import org.pdtoolkit.ctl.cli.Words;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Cuts a line for JLine the way {@link Words} cuts it for commands. */
+/** Makes JLine use the quoting rules of {@link Words} to decide whether a line is complete. */
 final class ShellParser extends DefaultParser {
     @Override
     public ParsedLine parse(String text, int cursor, ParseContext context) {
@@ -16,7 +16,7 @@ final class ShellParser extends DefaultParser {
             try {
                 Words.split(lines.get(lines.size() - 1));
             } catch (CtlException e) {
-                // A quote is open, or the line ends in a backslash: there is more to come.
+                // The line has an open quote or ends in a backslash, so read a continuation line.
                 throw new EOFError(-1, -1, e.getMessage());
             }
         }

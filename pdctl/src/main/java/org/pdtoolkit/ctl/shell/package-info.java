@@ -1,6 +1,6 @@
 /**
- * The interactive shell: prompt, history, completion from the live cluster.
+ * The interactive shell: prompt, history, and completion from the running cluster.
  *
- * <p>Start reading at {@link org.pdtoolkit.ctl.shell.Shell}.
+ * <p>Start with {@link org.pdtoolkit.ctl.shell.Shell}.
  */
 package org.pdtoolkit.ctl.shell;

@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.cli.Line;
 import org.pdtoolkit.ctl.cli.Node;
 
-/** The quick parser understands the usual form of every command, and just as picocli does. */
+/** Checks that the fast parser handles the usual form of every command exactly as picocli does. */
 class PlainParserTest {
     static Stream<String> usualLines() {
         List<String> lines = new ArrayList<>();
         for (String noun : CommandTree.NOUNS) {
-            // It parses the line behind it by itself.
+            // Skip watch, which parses its nested command line itself.
             if (!noun.equals("watch")) {
                 add(CommandTree.noun(noun), noun, lines);
             }

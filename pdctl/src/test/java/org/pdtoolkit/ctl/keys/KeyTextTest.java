@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each form of a key leads back to its bytes, whatever wrote them. */
+/** Checks that every key format round-trips for arbitrary keys. */
 class KeyTextTest {
     private static final int KEYS = 100_000;
     private static final long SEED = 20_240_607;
@@ -73,7 +73,7 @@ class KeyTextTest {
         }
     }
 
-    /** As regions begin and end: mostly what TiDB writes, in a keyspace or in none. */
+    /** Returns a random region boundary: usually a TiDB key, with or without a keyspace prefix. */
     private byte[] key() {
         int kind = random.nextInt(12);
         if (kind == 0) {
@@ -96,7 +96,7 @@ class KeyTextTest {
         }
         byte[] encoded = OrderedBytes.encode(key.toByteArray());
         if (random.nextInt(20) == 0) {
-            // A region that was split in the middle of a key.
+            // Truncate the key, as when a region is split in the middle of a key.
             return java.util.Arrays.copyOf(encoded, random.nextInt(encoded.length));
         }
         return encoded;
@@ -120,7 +120,7 @@ class KeyTextTest {
         }
     }
 
-    /** A value behind the flag that TiDB gives its type. */
+    /** Appends a random column value, preceded by TiDB's type flag. */
     private void value(ByteArrayOutputStream key) {
         int flag = new int[] {0, 1, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 250}[random.nextInt(13)];
         key.write(flag);
@@ -130,7 +130,7 @@ class KeyTextTest {
         } else if (flag >= 3 && flag <= 7 && flag != 6) {
             number(key);
         } else if (flag != 0 && flag != 250) {
-            // Decimals and JSON; a short primary key is filled up with zeros.
+            // Random bytes stand for decimals, JSON and the zero padding of a short primary key.
             key.writeBytes(bytes(random.nextInt(9)));
             key.writeBytes(new byte[random.nextInt(4)]);
         }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code watch} marks; brackets stand for the mark. */
+/** Tests the highlighting of {@code watch}. Brackets in the expected text stand for a highlight. */
 class DifferencesTest {
     @ParameterizedTest
     @CsvSource(

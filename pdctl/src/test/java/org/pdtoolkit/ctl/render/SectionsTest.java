@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A page of parts on screens of any height. */
+/** Tests that sections fit screens of different heights. */
 class SectionsTest {
     @ParameterizedTest
     @CsvSource(

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Names that take more or fewer columns than they have characters. */
+/** Tests alignment with wide and zero-width characters. */
 class WideTextTest {
     private static final String MARKED = "e\u0301te\u0301";
     private static final List<String> NAMES = List.of("pd1", "東京一号", MARKED, "서울", "👍", "ｐｄ");

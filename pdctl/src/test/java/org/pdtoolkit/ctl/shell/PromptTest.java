@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Paint;
 
-/** What tells one cluster from another while a person types. */
+/** Tests that the prompt identifies the cluster. */
 class PromptTest {
     private static final ClusterCache.Look LED =
             new ClusterCache.Look(Members.parse(Bodies.members("pd2")), true);
@@ -51,7 +51,7 @@ class PromptTest {
         assertEquals(
                 "tokyo (pd2)> ", Prompt.of(settings(new Context("tokyo", false)), LED, Paint.NONE));
         assertEquals(
-                "10.0.1.5:2379 (no answer)> ",
+                "10.0.1.5:2379 (no response)> ",
                 Prompt.of(settings(Context.NONE), new ClusterCache.Look(null, false), Paint.NONE));
     }
 

@@ -46,10 +46,10 @@ import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.command.Completion;
 import org.pdtoolkit.ctl.render.Console;
 
-/** The shell, fed with keys over a terminal without a screen. */
+/** Tests the shell by sending keys to a virtual terminal. */
 @Timeout(600)
 class ShellTest {
-    /** No test measures time; a busy machine may take this long for what another does at once. */
+    /** A generous timeout for busy machines. No test here measures time. */
     private static final long PATIENCE_SECONDS = 120;
 
     private static final String CTRL_C = "\u0003";
@@ -95,7 +95,7 @@ class ShellTest {
         return session;
     }
 
-    /** Types the keys and waits for the shell to end. */
+    /** Types the keys and waits for the shell to exit. */
     private ExitCode type(String pdUrl, String keys) throws Exception {
         PipedInputStream input = new PipedInputStream(1 << 16);
         try (OutputStream keyboard = new PipedOutputStream(input)) {
@@ -135,7 +135,7 @@ class ShellTest {
         assertEquals(ExitCode.OK, type(pd.url(), "cluster\ntso x\n" + CTRL_D));
 
         assertEquals("{\"id\":1}\n", out());
-        assertTrue(err.toString().contains("'x' is not a timestamp"), err.toString());
+        assertTrue(err.toString().contains("'x' is not a valid timestamp"), err.toString());
         assertTrue(screen().contains(" (pd2)> "), screen());
     }
 
@@ -147,9 +147,8 @@ class ShellTest {
 
         assertTrue(out().startsWith("system:  1970-01-01 "), out());
         assertEquals(1, out().split("system:", -1).length - 1, out());
-        assertTrue(err.toString().contains("2' is not a timestamp"), err.toString());
-        assertTrue(
-                err.toString().contains("2 more of the pasted lines did not run"), err.toString());
+        assertTrue(err.toString().contains("2' is not a valid timestamp"), err.toString());
+        assertTrue(err.toString().contains("2 remaining pasted line(s) skipped"), err.toString());
     }
 
     @Test
@@ -196,7 +195,7 @@ class ShellTest {
         assertTrue(out().contains("Balance:"), out());
     }
 
-    /** With a letter missing it would list what is like it, under headings of its own. */
+    /** With typo matching on, JLine would list similar words under extra headings. */
     @Test
     void tabOffersNothingThatDoesNotBeginSo() throws Exception {
         type(PdServer.nobody(), "wh\t\t" + CTRL_C + CTRL_D);
@@ -262,7 +261,7 @@ class ShellTest {
         type(PdServer.nobody(), "ts\t1\n" + "member leader tran\t\t" + CTRL_C + CTRL_D);
 
         assertTrue(out().startsWith("system:"), out() + err);
-        assertTrue(screen().contains(" (no answer)> "), screen());
+        assertTrue(screen().contains(" (no response)> "), screen());
     }
 
     @Test
@@ -291,14 +290,14 @@ class ShellTest {
         type(PdServer.nobody(), "tso '1\n'\n" + CTRL_D);
 
         assertTrue(screen().contains("> '"), screen());
-        assertTrue(err.toString().contains("is not a timestamp"), err.toString());
+        assertTrue(err.toString().contains("is not a valid timestamp"), err.toString());
     }
 
     @Test
     void exclamationMarksAreNotReplaced() throws Exception {
         type(PdServer.nobody(), "tso 1\ntso !!\n" + CTRL_D);
 
-        assertTrue(err.toString().contains("'!!' is not a timestamp"), err.toString());
+        assertTrue(err.toString().contains("'!!' is not a valid timestamp"), err.toString());
     }
 
     @ParameterizedTest
@@ -326,7 +325,9 @@ class ShellTest {
         assertTrue(out().startsWith("system:"), out());
     }
 
-    /** Some commands call members in ways of their own; here these take the call and are silent. */
+    /**
+     * Covers the commands that open their own connections. The servers accept and never respond.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"gc-state all", "doctor"})
     void cancelBreaksOffWhateverACommandWaitsFor(String line) throws Exception {
@@ -382,10 +383,10 @@ class ShellTest {
         pd.stall("GET /pd/api/v1/members");
         budget = ClusterCache.BUDGET;
 
-        // It would end too late if it waited for the time limit of the connection.
+        // The shell would exit too late if the prompt waited for the request timeout.
         type(pd.url(), "tso 1\n" + CTRL_D);
 
-        assertTrue(screen().contains(" (no answer)> "), screen());
+        assertTrue(screen().contains(" (no response)> "), screen());
     }
 
     @Test
@@ -396,11 +397,11 @@ class ShellTest {
         PipedInputStream input = new PipedInputStream(1 << 16);
         try (OutputStream keyboard = new PipedOutputStream(input)) {
             CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
-            awaitScreen(" (no answer)> ");
+            awaitScreen(" (no response)> ");
 
             gate.countDown();
 
-            // Only what differs is drawn again.
+            // JLine redraws only the changed part of the prompt.
             awaitScreen("pd2");
             keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
             keyboard.flush();
@@ -408,7 +409,7 @@ class ShellTest {
         }
     }
 
-    /** Polls, for a screen announces nothing. */
+    /** Waits for text to appear on the screen. Polls, because there is no change notification. */
     private void awaitScreen(String text) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!screen().contains(text)) {

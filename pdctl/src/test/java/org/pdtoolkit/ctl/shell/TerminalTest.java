@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.PdServer;
 
-/** Sessions in a real terminal, which tmux has in its hands. */
+/** Tests shell sessions in a real terminal that tmux controls. */
 @Timeout(600)
 @Tag("slow")
 class TerminalTest {
     private static final long SCREEN_SECONDS_MAX = 120;
     private static final long LOOK_MILLIS = 100;
 
-    /** Runs the rest of its words and tells how they left the terminal. */
+    /** A wrapper script that runs its arguments and then reports the terminal's state. */
     private static final String AROUND =
             "trap : INT; before=$(stty -g); \"$@\"; exit=$?;"
                     + " [ \"$before\" = \"$(stty -g)\" ]"
@@ -50,7 +50,7 @@ class TerminalTest {
         await("(pd2)>");
     }
 
-    /** Runs pdctl, in place of what ran in the terminal so far. */
+    /** Runs pdctl in the terminal, replacing the previous process. */
     private void run(List<String> tmux, String... command) throws Exception {
         run("xterm-256color", tmux, command);
     }
@@ -86,7 +86,9 @@ class TerminalTest {
         }
     }
 
-    /** Talks to a server of its own, so that nobody else's terminals are touched. */
+    /**
+     * Runs a tmux command against a private tmux server, so that other sessions are not affected.
+     */
     private String tmux(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("tmux", "-S", home + "/tmux", "-f"));
         command.add("/dev/null");
@@ -101,7 +103,7 @@ class TerminalTest {
         return tmux("capture-pane", "-p");
     }
 
-    /** Polls, for a screen announces nothing. */
+    /** Waits for text to appear on the screen. Polls, because there is no change notification. */
     private String await(String text) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SCREEN_SECONDS_MAX);
         while (true) {
@@ -145,13 +147,13 @@ class TerminalTest {
         shell().destroy();
 
         await("exit 143, terminal as before");
-        // Else whatever is pasted next would have marks around it.
+        // Bracketed paste must be turned off, or later pastes would contain escape sequences.
         String written = Files.readString(record, StandardCharsets.ISO_8859_1);
         int last = written.lastIndexOf("\033[?2004");
         assertTrue(last >= 0 && written.startsWith("\033[?2004l", last), written);
     }
 
-    /** The process of pdctl. */
+    /** Returns the pdctl process. */
     private ProcessHandle shell() throws IOException, InterruptedException {
         long outer = Long.parseLong(tmux("list-panes", "-F", "#{pane_pid}").strip());
         return ProcessHandle.of(outer).orElseThrow().children().findFirst().orElseThrow();
@@ -178,7 +180,7 @@ class TerminalTest {
     @Test
     void aNarrowerWindowCountsForTheNextTable() throws Exception {
         type("member", "Enter");
-        await("NAME  ROLE    PRIO  ID (HEX)");
+        await("NAME  ROLE      PRIO  ID (HEX)");
 
         tmux("resize-window", "-x", "40", "-y", "24");
         type("clear", "C-u", "member", "Enter");
@@ -204,7 +206,7 @@ class TerminalTest {
         run("dumb", List.of("respawn-pane", "-k"));
         await("(pd2)>");
         type("half a li", "C-c");
-        // A signal that is handled late would break off the next command.
+        // Wait until the signal is handled, or it would cancel the next command.
         await("^C\n127.0.0.1:");
         type("scheduler show", "Enter");
         pd.awaitRequest("GET /pd/api/v1/schedulers");
@@ -234,7 +236,7 @@ class TerminalTest {
         new ProcessBuilder("sh", "-c", "kill -" + name + " " + shell().pid()).start().waitFor();
     }
 
-    /** What one that is far away answered late would stand in the first line. */
+    /** A late reply from a remote terminal would appear in the first input line. */
     @Test
     void theTerminalIsAskedNothing() throws Exception {
         Path record = home.resolve("record");

@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
-/** {@code audit}: who changed what. */
+/** {@code audit}: shows and verifies pd-node's audit records. */
 public final class AuditCommand {
     private static final String PATH = "/pd/api/v1/audit?limit=";
     private static final String EXAMPLE = "pdctl audit --limit 100";
@@ -26,22 +26,23 @@ public final class AuditCommand {
     private AuditCommand() {}
 
     public static Node node() {
-        return Node.command("audit", "Shows who changed what, newest first.", AuditCommand::list)
+        return Node.command("audit", "Lists the audit records, newest first.", AuditCommand::list)
                 .option(
                         "--limit",
                         "N",
-                        "how many records; 20 without it",
+                        "number of records, default 20",
                         List.of("20", "100", "2000"))
                 .about(
-                        "pd-node keeps the last 2,000 changes that were asked for over HTTP, also"
-                                + " refused ones. pd-http(7) has the fields and the limits.")
+                        "pd-node records the last 2,000 HTTP write requests, including"
+                                + " rejected ones. pd-node/docs/HTTP-API.md describes the fields"
+                                + " and limits.")
                 .example(EXAMPLE)
                 .with(
                         Node.command(
                                         "show",
-                                        "Shows one record, with values before and after.",
+                                        "Shows one record, with the old and new values.",
                                         AuditCommand::show)
-                                .optional("NUMBER", "of the record; the newest without it", null)
+                                .optional("NUMBER", "the record number; default: the newest", null)
                                 .example(SHOW))
                 .with(
                         Node.command(
@@ -58,7 +59,7 @@ public final class AuditCommand {
     private static long positive(String text, String example) {
         if (!text.matches("0*[1-9][0-9]{0,17}")) {
             throw CtlException.usage(
-                    "'" + text + "' is not a whole number from 1 on", "for example: " + example);
+                    "'" + text + "' is not a positive integer", "for example: " + example);
         }
         return Long.parseLong(text);
     }
@@ -77,8 +78,8 @@ public final class AuditCommand {
                         && !Json.text(found.get(0), "number").equals(Long.toString(number)))) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "there is no such audit record",
-                    "'pdctl audit' lists those that are kept");
+                    "audit record not found",
+                    "'pdctl audit' lists the retained records");
         }
         call.show(new Tabled(Json.pretty(found.get(0)), AuditCommand::details));
     }
@@ -98,7 +99,7 @@ public final class AuditCommand {
                             + all.size()
                             + " audit records do not match their hash; the newest is "
                             + broken.get(0),
-                    "compare them with the 'audit:' lines in the logs of the members");
+                    "compare them with the 'audit:' lines in the members' logs");
         }
         call.show(new Deeds.Done("Intact records: " + all.size() + "."));
     }
@@ -130,7 +131,8 @@ public final class AuditCommand {
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
                             intact(record)
-                                    ? Map.of("200", "ok", "0", "begun").getOrDefault(status, status)
+                                    ? Map.of("200", "ok", "0", "started")
+                                            .getOrDefault(status, status)
                                     : "ALTERED"));
         }
         return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);

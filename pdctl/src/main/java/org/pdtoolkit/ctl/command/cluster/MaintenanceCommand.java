@@ -7,29 +7,44 @@ import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.Request;
 
-/** {@code maintenance}: one task at a time, so that two upgrades never meet. */
+/**
+ * {@code maintenance}: manages the cluster-wide maintenance lock, which allows one task at a time.
+ */
 public final class MaintenanceCommand {
     private static final String MAINTENANCE = "/pd/api/v2/maintenance";
 
     private MaintenanceCommand() {}
 
     public static Node node() {
-        return Node.group("maintenance", "Keeps other maintenance out while one goes on.")
+        return Node.group(
+                        "maintenance",
+                        "Manages the lock that allows one maintenance task at a time.")
                 .with(
-                        task(Node.command("set", "Begins a task.", MaintenanceCommand::set))
-                                .option("--desc", "TEXT", "what is being done, for others")
+                        task(Node.command(
+                                        "set",
+                                        "Starts a maintenance task.",
+                                        MaintenanceCommand::set))
+                                .option("--desc", "TEXT", "a description of the task")
                                 .example("pdctl maintenance set upgrade t1 --desc 'to 8.5.2'"))
                 .with(
-                        Node.command("show", "Shows the task.", MaintenanceCommand::show)
-                                .optional("TYPE", "only if it is of this type", List.of())
+                        Node.command(
+                                        "show",
+                                        "Shows the current maintenance task.",
+                                        MaintenanceCommand::show)
+                                .optional(
+                                        "TYPE", "show the task only if it has this type", List.of())
                                 .example("pdctl maintenance show"))
                 .with(
-                        task(Node.command("delete", "Ends a task.", MaintenanceCommand::delete))
+                        task(Node.command(
+                                        "delete",
+                                        "Ends a maintenance task.",
+                                        MaintenanceCommand::delete))
                                 .example("pdctl maintenance delete upgrade t1"));
     }
 
     private static Node task(Node node) {
-        return node.argument("TYPE", "such as upgrade").argument("ID", "names the task");
+        return node.argument("TYPE", "the task type, such as upgrade")
+                .argument("ID", "the task id");
     }
 
     private static String path(Invocation call) {
@@ -40,15 +55,15 @@ public final class MaintenanceCommand {
 
     private static void set(Invocation call) {
         String description = call.option("--desc") == null ? "" : call.option("--desc");
-        Request request = new Request("begin the task", "PUT", path(call), description);
+        Request request = new Request("start the maintenance task", "PUT", path(call), description);
         Deeds.tell(call, call.client().call(request.with("Content-Type", "text/plain")));
     }
 
     private static void show(Invocation call) {
-        Pages.show(call, "get the task", path(call));
+        Pages.show(call, "get the maintenance task", path(call));
     }
 
     private static void delete(Invocation call) {
-        Deeds.tell(call, call.client().delete("end the task", path(call)));
+        Deeds.tell(call, call.client().delete("end the maintenance task", path(call)));
     }
 }

@@ -16,7 +16,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * {@code unsafe}: recovers regions without a quorum and deletes invalid records; both lose data.
+ * {@code unsafe}: recovers regions that lost their quorum, and deletes invalid records. Both can
+ * lose data.
  */
 public final class UnsafeCommand {
     private static final String RECOVERY = "/pd/api/v1/admin/unsafe/remove-failed-stores";
@@ -30,32 +31,32 @@ public final class UnsafeCommand {
                 Confirmation.flag(
                                 Node.command(
                                         GlobalOptions.RECOVERY,
-                                        "Lets regions go on without stores that are lost.",
+                                        "Recovers regions that lost their quorum to failed stores.",
                                         UnsafeCommand::run))
-                        .optional("ID,ID...", "the stores that will never come back", Live.STORES)
+                        .optional("ID,ID...", "the permanently failed stores", Live.STORES)
                         .option(
                                 "--plan-execution-timeout",
                                 "SECONDS",
-                                "give up a step after so long")
-                        .flag("--auto-detect", "take all stores that are gone")
-                        .flag("--disable-paranoid-check", "leave out the check at the end")
+                                "timeout for each recovery step")
+                        .flag("--auto-detect", "detect the failed stores")
+                        .flag("--disable-paranoid-check", "skip the final check")
                         .about(
-                                "What only the lost stores had is gone for good. Use it when more"
-                                        + " than half of some region's replicas are lost.",
-                                "With this command --timeout takes whole seconds, as in pd-ctl, and"
-                                        + " is the limit of the whole recovery.",
-                                "It ends without a result when PD gets another leader. Give the"
-                                        + " same command again then.")
+                                "Use it when a region has lost most of its replicas."
+                                        + " Data that only the failed stores had is lost.",
+                                "As in pd-ctl, --timeout is in whole seconds here and"
+                                        + " limits the whole recovery.",
+                                "If the PD leader changes, the recovery stops; run the"
+                                        + " command again.")
                         .example(EXAMPLE, "pdctl unsafe remove-failed-stores show")
                         .with(
                                 Pages.node(
                                                 "show",
-                                                "Shows how far it is.",
-                                                "get the recovery",
+                                                "Shows the recovery progress.",
+                                                "get the recovery progress",
                                                 RECOVERY + "/show")
                                         .example("pdctl unsafe remove-failed-stores show"))
                         .with(
-                                Node.command("abort", "Breaks it off.", UnsafeCommand::abort)
+                                Node.command("abort", "Aborts the recovery.", UnsafeCommand::abort)
                                         .example("pdctl unsafe remove-failed-stores abort"));
         return Node.group("unsafe", "Recovers from lost stores and invalid records.")
                 .with(recovery)
@@ -68,11 +69,12 @@ public final class UnsafeCommand {
                                 "delete-record",
                                 "Deletes a stored record that the leader cannot read.",
                                 UnsafeCommand::deleteRecord))
-                .argument("PATH", "the record, as 'pdctl doctor' names it")
+                .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(
-                        "Only a record that is marked invalid can be deleted. Scheduling continues"
-                                + " without it, so set a placement rule again instead of deleting"
-                                + " it if its replicas are still needed. PD has no such command.")
+                        "Only a record that is marked invalid can be deleted. Scheduling"
+                                + " then continues without it. If the record is a placement rule"
+                                + " whose replicas are still needed, set the rule again instead."
+                                + " pd-ctl does not have this command.")
                 .example("pdctl unsafe delete-record region_label/orders");
     }
 
@@ -89,8 +91,8 @@ public final class UnsafeCommand {
         if (detect != words.isEmpty()) {
             throw CtlException.usage(
                     detect
-                            ? "--auto-detect finds the stores itself; name none"
-                            : "name the stores that are lost, or pass --auto-detect",
+                            ? "--auto-detect cannot be combined with store ids"
+                            : "specify the failed stores, or pass --auto-detect",
                     "for example: " + EXAMPLE);
         }
         Map<String, Object> body = new TreeMap<>();
@@ -109,13 +111,13 @@ public final class UnsafeCommand {
             body.put("disable-paranoid-check", true);
         }
         if (Confirmation.asks(call)) {
-            String who = detect ? "all stores that are gone" : "stores " + words.get(0);
+            String who = detect ? "the detected failed stores" : "stores " + words.get(0);
             Confirmation.require(
                     call,
-                    "what only " + who + " had will be lost for good",
+                    "data that exists only on " + who + " will be lost permanently",
                     detect ? "auto-detect" : words.get(0));
         }
-        Deeds.post(call, "begin the recovery", RECOVERY, body);
+        Deeds.post(call, "start the recovery", RECOVERY, body);
     }
 
     private static void seconds(Invocation call, String name, Map<String, Object> body) {
@@ -125,13 +127,17 @@ public final class UnsafeCommand {
         }
         if (!text.matches("[1-9]\\d{0,8}")) {
             throw CtlException.usage(
-                    "'" + text + "' is no time; --" + name + " takes whole seconds above 0",
+                    "'"
+                            + text
+                            + "' is not a valid timeout; --"
+                            + name
+                            + " takes a positive number of whole seconds",
                     "for example: " + EXAMPLE + " --" + name + " 300");
         }
         body.put(name, new Json.Num(text));
     }
 
     private static void abort(Invocation call) {
-        Deeds.show(call, call.client().post("break off the recovery", RECOVERY + "/abort", "null"));
+        Deeds.show(call, call.client().post("abort the recovery", RECOVERY + "/abort", "null"));
     }
 }

@@ -14,7 +14,10 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code config affinity}: tables whose regions lie together, on the same stores. */
+/**
+ * {@code config affinity}: manages affinity groups, which keep a table's regions on the same
+ * stores.
+ */
 final class AffinityCommand {
     private static final String GROUPS = "/pd/api/v2/affinity-groups";
     private static final String UPDATE =
@@ -28,7 +31,7 @@ final class AffinityCommand {
                         table(
                                         Node.command(
                                                 "show",
-                                                "Shows one group or all.",
+                                                "Shows one affinity group, or all.",
                                                 AffinityCommand::show))
                                 .example("pdctl config affinity show --table-id 100"))
                 .with(
@@ -36,24 +39,28 @@ final class AffinityCommand {
                                         Confirmation.flag(
                                                 Node.command(
                                                         "delete",
-                                                        "Lets the regions of a table part.",
+                                                        "Deletes the affinity group of a table.",
                                                         AffinityCommand::delete)))
-                                .flag("--force", "although the group still has key ranges")
+                                .flag("--force", "delete even if the group still has key ranges")
                                 .example("pdctl config affinity delete --table-id 100 --force"))
                 .with(
                         table(
                                         Node.command(
                                                 "update",
-                                                "Says on which stores they lie.",
+                                                "Sets the leader and voter stores of a group.",
                                                 AffinityCommand::update))
-                                .option("--leader", "STORE", "where all leaders are", Live.STORES)
-                                .option("--voters", "STORE,...", "where all voters are")
+                                .option(
+                                        "--leader",
+                                        "STORE",
+                                        "the store for all leaders",
+                                        Live.STORES)
+                                .option("--voters", "STORE,...", "the stores for all voters")
                                 .example(UPDATE));
     }
 
     private static Node table(Node node) {
-        return node.option("--table-id", "ID", "the table")
-                .option("--partition-id", "ID", "one of its partitions");
+        return node.option("--table-id", "ID", "the table id")
+                .option("--partition-id", "ID", "the partition id, for a partitioned table");
     }
 
     private static long id(Invocation call, String flag) {
@@ -66,12 +73,12 @@ final class AffinityCommand {
             return Long.parseUnsignedLong(text.strip());
         } catch (NumberFormatException e) {
             throw CtlException.usage(
-                    "'" + text + "' is not an id; " + flag + " takes numbers",
+                    "'" + text + "' is not a valid id; " + flag + " takes numbers",
                     "for example: " + UPDATE);
         }
     }
 
-    /** Groups are named by TiDB. */
+    /** Returns the group id that TiDB uses for the table or partition. */
     private static String group(Invocation call) {
         String table = Long.toUnsignedString(id(call, "--table-id"));
         if (table.equals("0")) {
@@ -84,7 +91,7 @@ final class AffinityCommand {
     private static void show(Invocation call) {
         boolean one = call.option("--table-id") != null;
         String path = one ? GROUPS + "/" + group(call) : GROUPS;
-        Object tree = Json.parse(call.client().get("get the groups", path).body());
+        Object tree = Json.parse(call.client().get("get the affinity groups", path).body());
         call.show(View.body(Json.pretty(one ? tree : Json.field(tree, "affinity_groups"))));
     }
 
@@ -93,9 +100,9 @@ final class AffinityCommand {
         String force = call.flag("--force") ? "?force=true" : "";
         Confirmation.ask(
                 call,
-                "the regions of " + group + " will be kept together no longer",
+                "the regions of " + group + " will no longer be kept on the same stores",
                 call.option("--table-id"));
-        call.client().delete("delete the group", GROUPS + "/" + group + force);
+        call.client().delete("delete the affinity group", GROUPS + "/" + group + force);
         String done = "Affinity group " + group + " deleted";
         call.show(Deeds.said(done, done + "\n"));
     }
@@ -119,7 +126,11 @@ final class AffinityCommand {
         body.put("leader_store_id", number(leader));
         body.put("voter_store_ids", stores);
         Request request =
-                new Request("place the group", "PUT", GROUPS + "/" + group, Json.compact(body));
+                new Request(
+                        "update the affinity group",
+                        "PUT",
+                        GROUPS + "/" + group,
+                        Json.compact(body));
         Object placed = Json.parse(call.client().call(request).body());
         call.show(View.body(Json.pretty(placed)));
     }

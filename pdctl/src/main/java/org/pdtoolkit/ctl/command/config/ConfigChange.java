@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.client.Json;
 final class ConfigChange {
     static final String MIDDLEWARE = "/pd/api/v1/service-middleware/config";
 
-    private static final String CHANGE = "change the settings";
+    private static final String CHANGE = "change the configuration";
     private static final String REPLICAS = "max-replicas";
     private static final List<String> MODES = List.of("majority", "dr-auto-sync");
     private static final List<String> SERVICES = List.of("audit", "rate-limit", "grpc-rate-limit");
@@ -26,22 +26,22 @@ final class ConfigChange {
     private ConfigChange() {}
 
     static Node set() {
-        return Node.command("set", "Changes a setting for all members.", ConfigChange::setItem)
-                .optional("KEY", "a setting, with or without its section", Live.SETTINGS)
-                .optional("VALUE", "a number, true, false or a text", List.of())
+        return Node.command("set", "Changes a cluster setting.", ConfigChange::setItem)
+                .optional("KEY", "the setting, with or without its section", Live.SETTINGS)
+                .optional("VALUE", "a number, true, false or a string", List.of())
                 .dashedArguments()
                 .example(
                         "pdctl config set leader-schedule-limit 8",
                         "pdctl config set schedule.max-merge-region-size 54")
                 .with(
-                        property("set", "Says what stores with a label must not do.")
+                        property("set", "Sets a label property, such as reject-leader.")
                                 .example("pdctl config set label-property reject-leader zone z1"))
                 .with(
                         Node.command(
                                         "cluster-version",
-                                        "Sets the version that all stores must have.",
+                                        "Sets the cluster version (the minimum store version).",
                                         ConfigChange::setVersion)
-                                .argument("VERSION", "such as 8.5.0")
+                                .argument("VERSION", "the version, such as 8.5.0")
                                 .example("pdctl config set cluster-version 8.5.0"))
                 .with(mode())
                 .with(middleware());
@@ -59,22 +59,23 @@ final class ConfigChange {
     }
 
     private static void warnOfFewer(Invocation call, Json.Num wanted) {
-        String body = call.client().get("get the settings", "/pd/api/v1/config/replicate").body();
+        String body =
+                call.client().get("get the configuration", "/pd/api/v1/config/replicate").body();
         if (Json.field(Json.parse(body), REPLICAS) instanceof Json.Num now
                 && Double.parseDouble(wanted.text()) < Double.parseDouble(now.text())) {
             call.note(
-                    "fewer replicas than now ("
+                    "lowering max-replicas (currently "
                             + now
-                            + ") survive fewer lost stores; 'pdctl config set max-replicas "
+                            + ") reduces fault tolerance; 'pdctl config set max-replicas "
                             + now
-                            + "' takes it back");
+                            + "' reverts the change");
         }
     }
 
     static Node delete() {
-        return Node.group("delete", "Takes a setting back.")
+        return Node.group("delete", "Removes a setting.")
                 .with(
-                        property("delete", "Forgets what stores with a label must not do.")
+                        property("delete", "Removes a label property, such as reject-leader.")
                                 .example(
                                         "pdctl config delete label-property reject-leader"
                                                 + " zone z1"));
@@ -82,9 +83,9 @@ final class ConfigChange {
 
     private static Node property(String action, String summary) {
         return Node.command("label-property", summary, call -> changeProperty(call, action))
-                .argument("TYPE", "what is forbidden", List.of("reject-leader"))
-                .argument("LABEL", "key of a store's label", Live.LABELS)
-                .argument("VALUE", "its value");
+                .argument("TYPE", "the property type", List.of("reject-leader"))
+                .argument("LABEL", "the store label key", Live.LABELS)
+                .argument("VALUE", "the store label value");
     }
 
     private static void changeProperty(Invocation call, String action) {
@@ -102,10 +103,13 @@ final class ConfigChange {
     }
 
     private static Node mode() {
-        return Node.command("replication-mode", "Sets how sites agree.", ConfigChange::setMode)
+        return Node.command(
+                        "replication-mode",
+                        "Sets the replication mode: majority or dr-auto-sync.",
+                        ConfigChange::setMode)
                 .argument("MODE", "majority or dr-auto-sync", MODES)
-                .optional("KEY", "one of the mode's own settings", List.of())
-                .optional("VALUE", "its value", List.of())
+                .optional("KEY", "a setting of that mode", List.of())
+                .optional("VALUE", "the value of the setting", List.of())
                 .example(
                         "pdctl config set replication-mode dr-auto-sync",
                         "pdctl config set replication-mode dr-auto-sync label-key zone");
@@ -134,12 +138,12 @@ final class ConfigChange {
     private static Node middleware() {
         return Node.command(
                         "service-middleware",
-                        "Sets audit and limits of requests.",
+                        "Configures auditing and rate limits.",
                         ConfigChange::setMiddleware)
                 .argument("SERVICE", "audit, rate-limit or grpc-rate-limit", SERVICES)
-                .argument("KEY", "a setting of it; with a limit, the name of the call")
-                .argument("VALUE", "its value; with a limit, qps or concurrency", LIMITS)
-                .optional("LIMIT", "at most so many; 0: no limit", List.of())
+                .argument("KEY", "the setting, or the name of the API to limit")
+                .argument("VALUE", "the value of the setting, or qps or concurrency", LIMITS)
+                .optional("LIMIT", "the limit; 0 for unlimited", List.of())
                 .example(
                         "pdctl config set service-middleware audit enable-audit true",
                         "pdctl config set service-middleware rate-limit GetRegions qps 100");
@@ -158,8 +162,8 @@ final class ConfigChange {
             throw CtlException.usage(
                     "'"
                             + String.join(" ", words)
-                            + "' is no limit; expected rate-limit or"
-                            + " grpc-rate-limit, a call, and qps or concurrency",
+                            + "' is not a valid limit; expected rate-limit or grpc-rate-limit,"
+                            + " an API name, and qps or concurrency",
                     "for example: " + example);
         }
         Map<String, Object> body = new TreeMap<>();

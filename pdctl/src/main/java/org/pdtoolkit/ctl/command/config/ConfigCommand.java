@@ -11,13 +11,16 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code config}: the settings that all members share. */
+/** {@code config}: shows and changes the cluster-wide configuration. */
 public final class ConfigCommand {
 
     static final String FROM_PD = "--from_pd";
-    private static final String GET = "get the settings";
+    private static final String GET = "get the configuration";
 
-    /** Settings of the schedule that have pages of their own, or that no user should need. */
+    /**
+     * The schedule settings that {@code config show} omits, because they have their own commands or
+     * are rarely needed.
+     */
     private static final Set<String> HIDDEN =
             Set.of(
                     "schedulers-v2",
@@ -35,7 +38,7 @@ public final class ConfigCommand {
     private ConfigCommand() {}
 
     public static Node node() {
-        return Node.group("config", "Shows and changes the settings of the cluster.")
+        return Node.group("config", "Shows and changes the cluster configuration.")
                 .with(show())
                 .with(ConfigChange.set())
                 .with(ConfigChange.delete())
@@ -44,19 +47,23 @@ public final class ConfigCommand {
     }
 
     private static Node show() {
-        return fromPd(Node.command("show", "Shows what steers the regions.", ConfigCommand::main))
+        return fromPd(
+                        Node.command(
+                                "show",
+                                "Shows the schedule and replication settings.",
+                                ConfigCommand::main))
                 .example("pdctl config show", "pdctl config show schedule")
-                .with(fromPd(part("all", "Shows all settings of the leader.", "")))
-                .with(fromPd(part("schedule", "Shows how regions are scheduled.", "/schedule")))
-                .with(fromPd(part("replication", "Shows how many replicas.", "/replicate")))
-                .with(part("label-property", "Shows what labels forbid.", "/label-property"))
+                .with(fromPd(part("all", "Shows the leader's full configuration.", "")))
+                .with(fromPd(part("schedule", "Shows the schedule settings.", "/schedule")))
+                .with(fromPd(part("replication", "Shows the replication settings.", "/replicate")))
+                .with(part("label-property", "Shows the label properties.", "/label-property"))
                 .with(part("cluster-version", "Shows the cluster's version.", "/cluster-version"))
-                .with(part("replication-mode", "Shows how sites agree.", "/replication-mode"))
-                .with(part("server", "Shows the settings of PD itself.", "/pd-server"))
+                .with(part("replication-mode", "Shows the replication mode.", "/replication-mode"))
+                .with(part("server", "Shows the pd-server settings.", "/pd-server"))
                 .with(
                         Pages.node(
                                         "service-middleware",
-                                        "Shows audit and limits of requests.",
+                                        "Shows the audit and rate limit settings.",
                                         GET,
                                         ConfigChange.MIDDLEWARE)
                                 .example("pdctl config show service-middleware"));
@@ -68,7 +75,7 @@ public final class ConfigCommand {
     }
 
     static Node fromPd(Node node) {
-        return node.flag(FROM_PD, "PD answers itself, also where a scheduling service runs");
+        return node.flag(FROM_PD, "read from PD, not from the scheduling microservice");
     }
 
     static Request request(Invocation call, String page) {

@@ -10,17 +10,17 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Placement rules that a file does away with: a person sees their names before they are gone. */
+/** Asks for confirmation before a rule file deletes existing placement rules. */
 final class LostRules {
     private static final int NAMED_MAX = 5;
 
     private LostRules() {}
 
     /**
-     * Asks before groups are replaced, if rules of today are missing in the new ones.
+     * Asks for confirmation if replacing the groups would delete existing rules.
      *
-     * @param groups as the file has them
-     * @param others whether groups that the file does not name stay
+     * @param groups the rule bundles from the file
+     * @param others whether groups that are not in the file are kept
      */
     static void ask(Invocation call, List<?> groups, boolean others) {
         if (!Confirmation.asks(call)) {
@@ -50,7 +50,9 @@ final class LostRules {
         return Json.text(group, "group_id");
     }
 
-    /** Asks before these are deleted; there may be none. */
+    /**
+     * Asks for confirmation before the given rules are deleted. Does nothing if the list is empty.
+     */
     static void ask(Invocation call, List<String> lost) {
         if (!lost.isEmpty()) {
             int named = Math.min(lost.size(), NAMED_MAX);

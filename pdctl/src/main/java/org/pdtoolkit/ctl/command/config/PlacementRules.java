@@ -14,26 +14,35 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** {@code config placement-rules}: where replicas must be. */
+/** {@code config placement-rules}: manages the placement rules. */
 final class PlacementRules {
-    private static final String SWITCH = "switch the placement rules";
+    private static final String SWITCH = "set enable-placement-rules";
 
     private PlacementRules() {}
 
     static Node node() {
-        return Node.group("placement-rules", "Shows and changes where replicas must be.")
+        return Node.group("placement-rules", "Shows and changes the placement rules.")
                 .with(
-                        Node.command("enable", "Lets the rules count.", call -> enable(call, true))
+                        Node.command(
+                                        "enable",
+                                        "Enables placement rules.",
+                                        call -> enable(call, true))
                                 .example("pdctl config placement-rules enable"))
                 .with(
                         Node.command(
                                         "disable",
-                                        "Lets max-replicas and location-labels count instead.",
+                                        "Disables placement rules; max-replicas applies instead.",
                                         call -> enable(call, false))
                                 .example("pdctl config placement-rules disable"))
                 .with(
-                        chosen(Node.command("show", "Shows the rules.", PlacementRules::show))
-                                .flag("--detail", "with --region: which peer fits which rule")
+                        chosen(
+                                        Node.command(
+                                                "show",
+                                                "Shows the placement rules.",
+                                                PlacementRules::show))
+                                .flag(
+                                        "--detail",
+                                        "with --region: show which peer matches which rule")
                                 .example(
                                         "pdctl config placement-rules show",
                                         "pdctl config placement-rules show --region 2 --detail"))
@@ -41,27 +50,30 @@ final class PlacementRules {
                         chosen(
                                         Node.command(
                                                 "load",
-                                                "Writes the rules to a file.",
+                                                "Downloads the rules to a file.",
                                                 PlacementRules::load))
-                                .option("--out", "FILE", "default rules.json; it is replaced")
+                                .option(
+                                        "--out",
+                                        "FILE",
+                                        "the file to overwrite, default rules.json")
                                 .example("pdctl config placement-rules load --out rules.json"))
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "save",
-                                                "Sets the rules of a file.",
+                                                "Uploads the rules in a file to PD.",
                                                 PlacementRules::save))
-                                .option("--in", "FILE", "default rules.json")
+                                .option("--in", "FILE", "the file to read, default rules.json")
                                 .about(
-                                        "A rule with a count of 0 is deleted; rules that the file"
-                                                + " does not name stay.")
+                                        "A rule with a count of 0 is deleted. Rules that"
+                                                + " are not in the file are kept.")
                                 .example("pdctl config placement-rules save --in rules.json"))
                 .with(RuleGroups.groups())
                 .with(RuleGroups.bundles());
     }
 
     private static void enable(Invocation call, boolean enabled) {
-        // A text, not a truth: that is how PD reads it.
+        // PD expects this setting as a string, not a JSON boolean.
         Map<String, String> body = Map.of("enable-placement-rules", Boolean.toString(enabled));
         call.client().post(SWITCH, Pages.CONFIG, Json.compact(body));
         call.success(body);
@@ -71,10 +83,10 @@ final class PlacementRules {
         return ConfigCommand.fromPd(
                 node.option("--group", "GROUP", "only the rules of this group")
                         .option("--id", "RULE", "with --group: only this rule")
-                        .option("--region", "ID", "only the rules that a region follows"));
+                        .option("--region", "ID", "only the rules that apply to this region"));
     }
 
-    /** The page with the rules that the flags choose. */
+    /** Returns the endpoint for the rules that the flags select. */
     private static String page(Invocation call) {
         String group = call.option("--group");
         String rule = call.option("--id");
@@ -82,7 +94,8 @@ final class PlacementRules {
         String example = "for example: pdctl config placement-rules show --group pd --id default";
         if (region != null) {
             if (group != null || rule != null) {
-                throw CtlException.usage("--region stands without --group and --id", example);
+                throw CtlException.usage(
+                        "--region cannot be combined with --group or --id", example);
             }
             String id =
                     Ids.decimal(
@@ -91,7 +104,7 @@ final class PlacementRules {
         }
         if (group == null) {
             if (rule != null) {
-                throw CtlException.usage("--id needs --group: a rule belongs to a group", example);
+                throw CtlException.usage("--id requires --group", example);
             }
             return "/rules";
         }
@@ -107,7 +120,7 @@ final class PlacementRules {
 
     private static void load(Invocation call) {
         String body = call.client().call(ConfigCommand.request(call, page(call))).body();
-        // A file is a list, also with one rule, so that it can be saved again.
+        // Wrap a single rule in a list, so that the save command can read the file.
         String list = call.option("--id") == null ? body : "[\n" + body + "]\n";
         UserFiles.write(call, "rules", fileOr(call, "--out", "rules.json"), list);
     }
@@ -121,7 +134,7 @@ final class PlacementRules {
         if (!(Json.parse(UserFiles.json(file)) instanceof List<?> rules)) {
             throw CtlException.usage(
                     file + " is not a list of rules",
-                    "'pdctl config placement-rules load --out FILE' writes one");
+                    "'pdctl config placement-rules load --out FILE' writes a valid file");
         }
         List<Object> changes = new ArrayList<>();
         List<String> deleted = new ArrayList<>();
@@ -141,13 +154,13 @@ final class PlacementRules {
         call.success(Map.of("rules", changes.size()));
     }
 
-    /** The sign of a rule's count; a missing one is 0. */
+    /** Returns the sign of a rule's count. A missing count is 0. */
     private static int count(String file, Object rule) {
         Object count = Json.field(rule, "count");
         if (!(rule instanceof Map) || count != null && !(count instanceof Json.Num)) {
             throw CtlException.usage(
                     file + " has an entry that is not a rule: " + Json.compact(rule),
-                    "'pdctl config placement-rules load --out FILE' writes such a file");
+                    "'pdctl config placement-rules load --out FILE' writes a valid file");
         }
         return count == null ? 0 : new BigDecimal(count.toString()).signum();
     }

@@ -14,7 +14,10 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Groups of placement rules: their rank, and all their rules at once as bundles. */
+/**
+ * The {@code rule-group} and {@code rule-bundle} commands. A bundle is a rule group together with
+ * its rules.
+ */
 final class RuleGroups {
     static final String GET = "get the rule groups";
     static final String BUNDLES = Pages.CONFIG + "/placement-rule";
@@ -23,18 +26,25 @@ final class RuleGroups {
     private RuleGroups() {}
 
     static Node groups() {
-        return Node.group("rule-group", "Shows and ranks groups of rules.")
+        return Node.group("rule-group", "Shows and configures rule groups.")
                 .with(
-                        Node.command("show", "Shows the groups, or one.", RuleGroups::show)
-                                .optional("GROUP", "a group; none: all", Live.RULE_GROUPS)
+                        Node.command("show", "Shows one rule group, or all.", RuleGroups::show)
+                                .optional(
+                                        "GROUP",
+                                        "the group id; default: all groups",
+                                        Live.RULE_GROUPS)
                                 .example(RULES + "rule-group show"))
                 .with(
-                        Node.command("set", "Ranks a group.", RuleGroups::set)
-                                .argument("GROUP", "a group", Live.RULE_GROUPS)
-                                .argument("INDEX", "its rank; later groups are looked at later")
+                        Node.command(
+                                        "set",
+                                        "Sets the index and override flag of a group.",
+                                        RuleGroups::set)
+                                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                                .argument(
+                                        "INDEX", "groups are applied in order of increasing index")
                                 .argument(
                                         "OVERRIDE",
-                                        "whether it puts the groups before it out of force",
+                                        "whether the group overrides those with a lower index",
                                         List.of("true", "false"))
                                 .example(RULES + "rule-group set pd 100 true"))
                 .with(delete("rule-group"));
@@ -51,17 +61,17 @@ final class RuleGroups {
         String example = RULES + "rule-group set pd 100 true";
         Map<String, Object> body = new TreeMap<>();
         body.put("id", call.argument(0));
-        body.put("index", Values.number(call.argument(1), "rank", example));
+        body.put("index", Values.number(call.argument(1), "group index", example));
         body.put("override", Values.truth(call.argument(2), example));
-        Deeds.post(call, "rank the group", Pages.CONFIG + "/rule_group", body);
+        Deeds.post(call, "set the rule group", Pages.CONFIG + "/rule_group", body);
     }
 
     private static Node delete(String parent) {
         return Confirmation.flag(
                         Node.command(
                                 "delete", "Deletes a group with its rules.", RuleGroups::delete))
-                .argument("GROUP", "a group", Live.RULE_GROUPS)
-                .flag("--regexp", "GROUP is a regular expression: all groups that match")
+                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                .flag("--regexp", "treat GROUP as a regular expression")
                 .example(RULES + parent + " delete pd");
     }
 
@@ -73,37 +83,44 @@ final class RuleGroups {
                 call,
                 what + call.argument(0) + " will be deleted with all its rules",
                 call.argument(0));
-        Deeds.tell(call, call.client().delete("delete the group", path + query));
+        Deeds.tell(call, call.client().delete("delete the rule group", path + query));
     }
 
     static Node bundles() {
-        return Node.group("rule-bundle", "Shows and changes whole groups of rules.")
+        return Node.group("rule-bundle", "Shows and replaces rule groups with their rules.")
                 .with(
                         Node.command("get", "Shows a group with its rules.", RuleGroups::get)
-                                .argument("GROUP", "a group", Live.RULE_GROUPS)
-                                .option("--out", "FILE", "write it to this file instead")
+                                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                                .option(
+                                        "--out",
+                                        "FILE",
+                                        "write to this file instead of standard output")
                                 .example(RULES + "rule-bundle get pd"))
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "set",
-                                                "Sets the group in a file.",
+                                                "Uploads one group from a file,"
+                                                        + " replacing its rules.",
                                                 RuleGroups::setBundle))
-                                .option("--in", "FILE", "default group.json")
+                                .option("--in", "FILE", "the file to read, default group.json")
                                 .example(RULES + "rule-bundle set --in group.json"))
                 .with(delete("rule-bundle"))
                 .with(
-                        Node.command("load", "Writes all groups to a file.", RuleGroups::load)
-                                .option("--out", "FILE", "default rules.json; it is replaced")
+                        Node.command("load", "Downloads all groups to a file.", RuleGroups::load)
+                                .option(
+                                        "--out",
+                                        "FILE",
+                                        "the file to overwrite, default rules.json")
                                 .example(RULES + "rule-bundle load --out rules.json"))
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "save",
-                                                "Sets the groups of a file.",
+                                                "Replaces all groups with those in a file.",
                                                 RuleGroups::save))
-                                .option("--in", "FILE", "default rules.json")
-                                .flag("--partial", "keep the groups that the file does not name")
+                                .option("--in", "FILE", "the file to read, default rules.json")
+                                .flag("--partial", "keep the groups that are not in the file")
                                 .example(RULES + "rule-bundle save --in rules.json --partial"));
     }
 
@@ -131,12 +148,12 @@ final class RuleGroups {
         String group = Json.text(bundle, "group_id");
         if (group.isEmpty()) {
             throw CtlException.usage(
-                    file + " is not a group of rules: it has no group_id",
-                    "'" + RULES + "rule-bundle get GROUP --out FILE' writes one");
+                    file + " is not a rule bundle: it has no group_id",
+                    "'" + RULES + "rule-bundle get GROUP --out FILE' writes a valid file");
         }
         String path = BUNDLES + "/" + Pages.segment(group);
         LostRules.ask(call, List.of(bundle), true);
-        Deeds.tell(call, call.client().post("save the group", path, text));
+        Deeds.tell(call, call.client().post("save the rule bundle", path, text));
     }
 
     private static void save(Invocation call) {
@@ -145,6 +162,6 @@ final class RuleGroups {
         String path = BUNDLES + (partial ? "?partial=true" : "");
         LostRules.ask(
                 call, Json.parse(text) instanceof List<?> groups ? groups : List.of(), partial);
-        Deeds.tell(call, call.client().post("save the groups", path, text));
+        Deeds.tell(call, call.client().post("save the rule bundles", path, text));
     }
 }

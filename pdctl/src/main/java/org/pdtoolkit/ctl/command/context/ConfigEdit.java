@@ -9,16 +9,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.MarkedText;
 
-/** Takes a context out of a configuration file; comments and order of the rest stay. */
+/**
+ * Removes a context from a configuration file, preserving comments and the order of other lines.
+ */
 final class ConfigEdit {
     private ConfigEdit() {}
 
-    /** Returns whether the file had such a context in a table of its own. */
+    /** Removes the context's TOML table. Returns false if the file has no such table. */
     static boolean remove(Path link, String context) throws IOException {
         if (!Files.exists(link)) {
             return false;
         }
-        // People keep such files elsewhere and link them.
+        // Resolve symbolic links, so that the link itself is not replaced.
         Path file = link.toRealPath();
         List<String> lines = new ArrayList<>(MarkedText.read(file).lines().toList());
         Pattern head =
@@ -33,14 +35,14 @@ final class ConfigEdit {
         int until = from + 1;
         for (int i = until; i < lines.size() && !lines.get(i).strip().startsWith("["); i++) {
             String line = lines.get(i).strip();
-            // A comment behind the last key belongs to what follows.
+            // Keep comments after the last key, because they belong to the next table.
             until = line.isEmpty() || line.startsWith("#") ? until : i + 1;
         }
         if (until < lines.size() && lines.get(until).isBlank()) {
             until++;
         }
         lines.subList(from, until).clear();
-        // The usual context, if this was it: the key stands above all tables.
+        // Also remove the top-level key that names this context as the default.
         Pattern usual = Pattern.compile("\\s*context\\s*=\\s*[\"']" + context + "[\"'].*");
         lines.removeIf(line -> usual.matcher(line).matches());
         Path whole = file.resolveSibling(file.getFileName() + ".new");

@@ -20,33 +20,41 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code context}: clusters that have a name, so that nobody types their addresses and files. */
+/** {@code context}: manages named clusters, each with its addresses and TLS files. */
 public final class ContextCommand {
     private static final String PRODUCTION = "--production";
 
     private ContextCommand() {}
 
     public static Node node() {
-        return Node.command("context", "Lists the clusters that have a name.", ContextCommand::list)
+        return Node.command(
+                        "context",
+                        "Lists and manages contexts (named clusters).",
+                        ContextCommand::list)
                 .about(
-                        "A context is an address with its TLS files, kept in"
-                                + " ~/.config/pdctl/config.toml. --context NAME uses it once.")
+                        "A context stores a cluster's addresses and TLS files in"
+                                + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
+                                + " command.")
                 .example("pdctl context", "pdctl --context test member")
                 .with(
-                        Node.command("use", "Uses a cluster from now on.", ContextCommand::use)
-                                .argument("NAME", "a context", Live.CONTEXTS)
+                        Node.command("use", "Sets the default context.", ContextCommand::use)
+                                .argument("NAME", "the context name", Live.CONTEXTS)
                                 .example("pdctl context use test"))
                 .with(
-                        Node.command("add", "Gives a cluster a name.", ContextCommand::add)
+                        Node.command("add", "Adds a context.", ContextCommand::add)
                                 .argument("NAME", "letters, digits, - and _")
-                                .flag(PRODUCTION, "warn in the prompt: a mistake hurts others")
-                                .about("It keeps the address and the TLS files of the same line.")
+                                .flag(
+                                        PRODUCTION,
+                                        "mark the cluster as production in the shell prompt")
+                                .about(
+                                        "Saves the addresses and TLS files given on the"
+                                                + " same command line.")
                                 .example(
                                         "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
                                                 + " prod --production"))
                 .with(
-                        Node.command("remove", "Forgets a cluster.", ContextCommand::remove)
-                                .argument("NAME", "a context", Live.CONTEXTS)
+                        Node.command("remove", "Removes a context.", ContextCommand::remove)
+                                .argument("NAME", "the context name", Live.CONTEXTS)
                                 .example("pdctl context remove test"));
     }
 
@@ -79,22 +87,27 @@ public final class ContextCommand {
         ConfigFile config = ConfigFile.read(call.session().console());
         if (!name.matches("[A-Za-z0-9_-]+") || config.contexts().contains(name)) {
             throw CtlException.usage(
-                    "'" + name + "' " + (name.matches("[A-Za-z0-9_-]+") ? "exists" : "is no name"),
-                    "choose letters, digits, - and _; 'pdctl context' lists the names in use");
+                    "'"
+                            + name
+                            + "' "
+                            + (name.matches("[A-Za-z0-9_-]+")
+                                    ? "already exists"
+                                    : "is not a valid context name"),
+                    "use letters, digits, - and _; 'pdctl context' lists the existing names");
         }
         Path file = ConfigFile.ofTheUser(call.session().console());
         try {
             if (file == null) {
-                throw new IOException("there is no home directory");
+                throw new IOException("HOME is not set");
             }
             Files.createDirectories(file.getParent());
-            // Appended, so that comments and order of the file stay.
+            // Append to the file, to preserve its comments and order.
             MarkedText.append(
                     file, section(name, call.settings().connection(), call.flag(PRODUCTION)));
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot write the configuration file: " + e.getMessage(),
-                    "check that it is yours and that the disk has room");
+                    "check the file's permissions and the free disk space");
         }
         call.success(Map.of("context", name, "file", file.toString()));
     }
@@ -110,14 +123,14 @@ public final class ContextCommand {
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot write the configuration file: " + e.getMessage(),
-                    "check that it is yours and that the disk has room");
+                    "check the file's permissions and the free disk space");
         }
         if (!removed) {
             throw CtlException.usage(
                     "'" + name + "' has no table [contexts." + name + "] in " + file,
-                    "remove it where it stands, perhaps in /etc/pdctl/config.toml");
+                    "edit the file that defines it, such as /etc/pdctl/config.toml");
         }
-        // With the address it can be added again.
+        // Include the address in the result, so that the user can add the context again.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 
@@ -140,7 +153,7 @@ public final class ContextCommand {
 
     private static void add(StringBuilder text, String key, String value) {
         if (!value.isEmpty()) {
-            // A string of JSON is one of TOML too.
+            // A JSON string is also a valid TOML string.
             text.append(key).append(" = ").append(Json.compact(value)).append('\n');
         }
     }

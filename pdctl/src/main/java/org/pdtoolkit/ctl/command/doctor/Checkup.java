@@ -8,9 +8,9 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** What {@code doctor} found, in the order of the checks. */
+/** The findings of {@code doctor}, in the order of the checks. */
 final class Checkup implements View {
-    /** How bad it is. */
+    /** The severity of a finding. */
     enum Verdict {
         OK("ok"),
         WARNING("warning"),
@@ -24,7 +24,9 @@ final class Checkup implements View {
     }
 
     /**
-     * @param step what to do about it; empty when all is well
+     * The result of one check.
+     *
+     * @param step the recommended action; empty if the check passed
      */
     private record Finding(String check, Verdict verdict, String text, String step) {}
 
@@ -42,7 +44,7 @@ final class Checkup implements View {
         findings.add(new Finding(check, Verdict.FAILED, text, step));
     }
 
-    /** How many checks failed, and how many there were. */
+    /** Returns the number of findings with the given verdict. */
     long count(Verdict verdict) {
         return findings.stream().filter(finding -> finding.verdict() == verdict).count();
     }

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
-/** Asks the cluster as a whole: quorum, leader, stores and replicas. */
+/** The cluster-wide checks: quorum, leader, stores and replicas. */
 final class ClusterChecks {
     private static final double FULL_SHARE = 0.8;
 
@@ -26,7 +26,7 @@ final class ClusterChecks {
 
     void run() {
         if (!quorum()) {
-            // Without a leader nobody knows the rest.
+            // The remaining checks need a leader.
             return;
         }
         priorities();
@@ -48,7 +48,7 @@ final class ClusterChecks {
 
     private boolean quorum() {
         List<String> ill = new ArrayList<>();
-        String body = client.getLocal("get the health", "/pd/api/v1/health").body();
+        String body = client.getLocal("get the member health", "/pd/api/v1/health").body();
         int all = 0;
         if (Json.parse(body) instanceof List<?> healths) {
             all = healths.size();
@@ -63,23 +63,23 @@ final class ClusterChecks {
         if (!majority || members.leader().isEmpty()) {
             checkup.failed(
                     "quorum",
-                    counted + (majority ? ", but there is no leader" : "; that is no majority"),
+                    counted + (majority ? ", but there is no leader" : ", which is not a majority"),
                     majority
-                            ? "look into their logs for elections that fail"
+                            ? "check the members' logs for failed elections"
                             : "start " + String.join(", ", ill));
             return false;
         }
         int spare = (all - 1) / 2 - ill.size();
         if (ill.isEmpty()) {
-            checkup.ok("quorum", counted + ", " + members.leader() + " leads");
+            checkup.ok("quorum", counted + ", " + members.leader() + " is the leader");
         } else {
             checkup.warning(
                     "quorum",
-                    counted + ": not " + String.join(", ", ill),
-                    "start it again: "
+                    counted + "; unhealthy: " + String.join(", ", ill),
+                    "restart the unhealthy members: "
                             + (spare == 0
                                     ? "one more failure stops the cluster"
-                                    : "no more than " + spare + " others may fail"));
+                                    : "the cluster tolerates only " + spare + " more failure(s)"));
         }
         return true;
     }
@@ -90,8 +90,12 @@ final class ClusterChecks {
             if (member.leaderPriority() > own) {
                 checkup.warning(
                         "priorities",
-                        member.name() + " should lead, but " + members.leader() + " does",
-                        "it takes over within a minute unless it lags behind or cannot write");
+                        member.name()
+                                + " has a higher leader priority, but "
+                                + members.leader()
+                                + " is the leader",
+                        "wait a minute for the transfer; if none happens, check that"
+                                + " member for lag or write errors");
                 return;
             }
         }
@@ -116,23 +120,28 @@ final class ClusterChecks {
         List<String> silent = new ArrayList<>(states.getOrDefault("Down", List.of()));
         silent.addAll(states.getOrDefault("Disconnected", List.of()));
         if (silent.isEmpty()) {
-            checkup.ok("stores", up + " of " + stores.size() + " are up, none is silent");
+            checkup.ok(
+                    "stores",
+                    up + " of " + stores.size() + " stores are up; none is down or disconnected");
         } else {
             checkup.failed(
                     "stores",
                     "no heartbeats from store " + String.join(", ", silent),
-                    "start it again, or 'pdctl store delete " + silent.get(0) + "' to replace it");
+                    "restart the store, or run 'pdctl store delete "
+                            + silent.get(0)
+                            + "' to replace it");
         }
         if (!full.isEmpty()) {
             checkup.warning(
                     "space",
-                    "less than a fifth is free on store " + String.join(", ", full),
-                    "add stores or disks: PD soon stops moving regions there");
+                    "less than 20% of the disk is free on store " + String.join(", ", full),
+                    "add stores or disk space; PD stops moving regions to a store that"
+                            + " is nearly full");
         }
     }
 
     private void replicas() {
-        String text = Json.text(tree("get the settings", "config/replicate"), "max-replicas");
+        String text = Json.text(tree("get the configuration", "config/replicate"), "max-replicas");
         List<String> wrong = new ArrayList<>();
         for (String kind : List.of("miss-peer", "down-peer", "pending-peer")) {
             String count = Json.text(tree("check the regions", "regions/check/" + kind), "count");
@@ -141,13 +150,13 @@ final class ClusterChecks {
             }
         }
         if (wrong.isEmpty()) {
-            checkup.ok("replicas", "all regions have their " + text + " replicas");
+            checkup.ok("replicas", "all regions have " + text + " replicas");
         } else {
             checkup.warning(
                     "replicas",
-                    "regions: " + String.join(", ", wrong),
-                    "PD repairs them one by one: 'pdctl operator show'; 'pdctl explain region ID'"
-                            + " says why one waits");
+                    "unhealthy regions: " + String.join(", ", wrong),
+                    "follow the repair with 'pdctl operator show'; if a region is"
+                            + " stuck, run 'pdctl explain region ID'");
         }
     }
 }

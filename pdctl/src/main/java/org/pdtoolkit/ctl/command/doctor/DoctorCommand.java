@@ -8,21 +8,20 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
-/** {@code doctor}: looks for what is wrong with a cluster, and says what to do about it. */
+/** {@code doctor}: checks a cluster for common problems and recommends fixes. */
 public final class DoctorCommand {
     private DoctorCommand() {}
 
     public static Node node() {
         return Node.command(
                         "doctor",
-                        "Looks for what is wrong and says what to do.",
+                        "Checks the cluster for problems and suggests fixes.",
                         DoctorCommand::run)
                 .about(
-                        "It asks each member for its clock, disk, swap, certificate, URLs, version"
-                                + " and internal errors, and the cluster for quorum, stores,"
-                                + " replicas and stored records that cannot be read. It"
-                                + " changes nothing. The exit code is 9 when a check failed;"
-                                + " warnings leave it 0.")
+                        "Checks each member's clock, disk, swap, certificate, URLs,"
+                                + " version and internal errors, and the cluster's quorum, stores,"
+                                + " replicas and stored records. Changes nothing. Exits with 9 if"
+                                + " a check fails, and with 0 if there are only warnings.")
                 .example("pdctl doctor", "pdctl doctor -o json");
     }
 
@@ -34,7 +33,7 @@ public final class DoctorCommand {
         new UrlChecks(call.settings().connection(), members, checkup).run();
         new ClusterChecks(client, members, checkup).run();
         new FailureChecks(call.settings().connection(), members, checkup).run();
-        // A check takes a member that was not waited for as one that does not answer.
+        // After Ctrl-C the checks see members as unreachable, so do not print their findings.
         Cancellation.check();
         call.show(checkup);
         long failed = checkup.count(Checkup.Verdict.FAILED);
@@ -42,7 +41,7 @@ public final class DoctorCommand {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     failed + " of " + checkup.size() + " checks failed",
-                    "begin with the first of them: others may follow from it");
+                    "fix the first failure first, because it may cause the others");
         }
     }
 }

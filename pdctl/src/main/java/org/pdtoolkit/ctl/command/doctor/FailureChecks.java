@@ -10,13 +10,15 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
-/** Asks each member for the failures that it has contained: internal errors and invalid records. */
+/** Checks each member for internal errors and invalid stored records. */
 final class FailureChecks {
     private static final String PATH = "/pd/api/v1/admin/failures";
     private static final String ERRORS = "errors";
     private static final String RECORDS = "records";
 
-    /** An internal error is a warning for this long; the member's log keeps it. */
+    /**
+     * How long an internal error is reported as a warning. Older errors remain in the member's log.
+     */
     private static final Duration RECENT = Duration.ofHours(1);
 
     private static final int RECORDS_SHOWN_MAX = 10;
@@ -41,7 +43,7 @@ final class FailureChecks {
                 PdClient client = new PdClient(connection.to(urls));
                 failures = Json.parse(client.getLocal("get the failures", PATH).body());
             } catch (CtlException e) {
-                // PD has no such endpoint, and an unreachable member is another check.
+                // pd-server lacks this endpoint, and the ports check reports unreachable members.
                 continue;
             }
             responses++;
@@ -49,12 +51,12 @@ final class FailureChecks {
             internalErrors(member.name(), Json.list(failures, "internal_errors"));
         }
         if (responses > 0 && checkup.size() == before) {
-            checkup.ok(ERRORS, "no internal error in the last hour, no invalid record");
+            checkup.ok(ERRORS, "no internal errors in the last hour and no invalid records");
         }
     }
 
     private void invalidRecords(List<?> records) {
-        // Those that block scheduling first, in case there are too many to show.
+        // Sort records that block scheduling first, because the list may be truncated.
         List<?> shown =
                 records.stream()
                         .sorted((a, b) -> Boolean.compare(blocks(b), blocks(a)))
@@ -86,7 +88,7 @@ final class FailureChecks {
         return Json.text(record, "blocks_scheduling").equals("true");
     }
 
-    /** Quotes a path for a shell: it may contain an id that a client has chosen. */
+    /** Quotes a path for the shell, because it may contain an id chosen by a client. */
     private static String quoted(String path) {
         return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }

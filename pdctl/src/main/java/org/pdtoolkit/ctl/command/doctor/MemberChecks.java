@@ -17,9 +17,9 @@ import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 
-/** Asks each member by itself: port, clock, certificate, disk, swap and version. */
+/** The per-member checks: port, clock, certificate, disk, swap and version. */
 final class MemberChecks {
-    // A second of HTTP's clock, and what a busy machine adds.
+    // Allows for the one-second resolution of the HTTP Date header plus delays on a busy machine.
     private static final long SKEW_MILLIS_MAX = 2_000;
     private static final long CERTIFICATE_DAYS = 30;
     private static final double SLOW_SECONDS = 0.1;
@@ -63,12 +63,13 @@ final class MemberChecks {
             }
         }
         if (silent.isEmpty()) {
-            checkup.ok("ports", "all " + probes.size() + " members answer at their client URLs");
+            checkup.ok("ports", "all " + probes.size() + " members respond at their client URLs");
         } else {
             checkup.failed(
                     "ports",
-                    "no answer from " + String.join(", ", silent),
-                    "is it running? can this machine reach the address it advertises?");
+                    "no response from " + String.join(", ", silent),
+                    "check that the member is running and that this machine can reach"
+                            + " its advertised URL");
         }
     }
 
@@ -82,7 +83,7 @@ final class MemberChecks {
                 PdClient there = new PdClient(connection.to(urls));
                 metrics.put(member.name(), Metrics.read(there));
             } catch (CtlException e) {
-                // A proxy may hide them; the other checks stand without.
+                // A proxy may block /metrics. Skip only the checks that need them.
             }
         }
     }
@@ -100,15 +101,17 @@ final class MemberChecks {
         if (most - least > SKEW_MILLIS_MAX) {
             checkup.failed(
                     "clock",
-                    "the clocks of the members are " + seconds(most - least) + " apart",
-                    "set up NTP on all of them: timestamps jump when the leader changes");
+                    "the members' clocks are " + seconds(most - least) + " apart",
+                    "set up NTP on all members; otherwise timestamps jump when the leader changes");
         } else if (Math.abs(most) > SKEW_MILLIS_MAX || Math.abs(least) > SKEW_MILLIS_MAX) {
             checkup.warning(
                     "clock",
-                    "the members agree, but this machine is " + seconds(Math.abs(most)) + " off",
-                    "set up NTP here");
+                    "the members' clocks agree, but this machine's clock is "
+                            + seconds(Math.abs(most))
+                            + " off",
+                    "set up NTP on this machine");
         } else {
-            checkup.ok("clock", "the members and this machine agree");
+            checkup.ok("clock", "the clocks of the members and this machine agree");
         }
     }
 
@@ -127,17 +130,18 @@ final class MemberChecks {
             }
         }
         if (first == null) {
-            checkup.ok("certificates", "none: the cluster does not use TLS");
+            checkup.ok("certificates", "the cluster does not use TLS");
             return;
         }
         String day = first.atZone(ZoneOffset.UTC).toLocalDate().toString();
         if (Duration.between(Instant.now(), first).toDays() < CERTIFICATE_DAYS) {
             checkup.warning(
                     "certificates",
-                    "that of " + whose + " ends on " + day,
-                    "replace the file on the server; it is read again without a restart");
+                    "the certificate of " + whose + " expires on " + day,
+                    "replace the certificate file on that member; it is reloaded"
+                            + " without a restart");
         } else {
-            checkup.ok("certificates", "all are good until " + day);
+            checkup.ok("certificates", "all certificates are valid until at least " + day);
         }
     }
 
@@ -159,21 +163,22 @@ final class MemberChecks {
                         member.getKey()
                                 + " has used "
                                 + Math.round(100 * size / quota)
-                                + " % of it",
+                                + "% of its storage quota",
                         "compact and defragment, or raise quota-backend-bytes");
             }
         }
         if (worst < 0) {
             return;
         }
-        String finding =
-                "99 of 100 writes of "
-                        + whose
-                        + " reach the disk within "
-                        + (Double.isInfinite(worst)
-                                ? "many s"
-                                : Math.round(worst * MILLIS) + " ms");
-        String step = "give PD a disk of its own, an SSD: slow writes hold up leases and elections";
+        String p99 =
+                Double.isInfinite(worst)
+                        ? "above the largest histogram bucket"
+                        : Math.round(worst * MILLIS) + " ms";
+        String finding = whose + ": fsync p99 is " + p99;
+        if (worst > SLOW_SECONDS) {
+            finding += "; it should be under " + Math.round(SLOW_SECONDS * MILLIS) + " ms";
+        }
+        String step = "give PD a dedicated SSD; slow writes delay lease renewals and elections";
         if (worst > BLOCKED_SECONDS) {
             checkup.failed("disk", finding, step);
         } else if (worst > SLOW_SECONDS) {
@@ -196,10 +201,10 @@ final class MemberChecks {
         if (!swapped.isEmpty()) {
             checkup.warning(
                     "swap",
-                    "memory was moved to the disk of " + String.join(", ", swapped),
-                    "turn swap off there, or add memory: waiting for it costs the leadership");
+                    "memory is swapped out on " + String.join(", ", swapped),
+                    "disable swap or add memory; a leader that waits for swap can lose its lease");
         } else if (known) {
-            checkup.ok("swap", "all memory of the members is in RAM");
+            checkup.ok("swap", "no member uses swap");
         }
     }
 
@@ -216,16 +221,17 @@ final class MemberChecks {
         if (versions.size() > 1) {
             checkup.warning(
                     "versions",
-                    "the members run " + String.join(" and ", versions),
-                    "finish the upgrade: go on until all run the newest");
+                    "the members run different versions: " + String.join(" and ", versions),
+                    "finish the upgrade so that all members run the same version");
         } else {
             checkup.ok("versions", "all members run " + String.join("", versions));
         }
         if (!idle.isEmpty()) {
             checkup.warning(
                     "members",
-                    "added but never started: " + String.join(", ", idle),
-                    "start it, or remove it with 'pdctl member delete id': it counts for quorum");
+                    "members were added but never started: " + String.join(", ", idle),
+                    "start them, or remove them with 'pdctl member delete id'; they"
+                            + " count toward the quorum");
         }
     }
 }

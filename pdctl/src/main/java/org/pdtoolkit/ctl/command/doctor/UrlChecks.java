@@ -11,8 +11,8 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * Whether the client URLs in the member list lead to those members. Clients go by that list, so
- * that a wrong one looks like a cluster that is there for some and not for others.
+ * Checks that each client URL in the member list reaches that member. Clients connect to these
+ * URLs, so a wrong one makes the cluster unreachable for some clients only.
  */
 final class UrlChecks {
     private static final String CHECK = "urls";
@@ -39,11 +39,12 @@ final class UrlChecks {
                 }
             }
         }
-        // On one machine, as in a test, such addresses do.
+        // Loopback URLs are fine if all members use them, as in a test cluster.
         if (!local.isEmpty() && local.size() < members.names().size()) {
             wrong.add(
                     String.join(", ", local)
-                            + " advertises URLs that lead there from its own machine only");
+                            + " advertises only loopback or wildcard URLs, which other machines"
+                            + " cannot use");
         }
         if (!wrong.isEmpty()) {
             checkup.warning(
@@ -51,26 +52,30 @@ final class UrlChecks {
                     String.join("; ", wrong),
                     "correct advertise-client-urls of that member and restart it");
         } else if (asked > 0) {
-            checkup.ok(CHECK, "the members are where the member list says");
+            checkup.ok(CHECK, "the members' client URLs match the member list");
         }
     }
 
-    /** Compares the list with what the one who answers there says of itself. */
+    /**
+     * Compares a member list entry with the configuration of the server at its URL. Returns false
+     * if the server does not respond.
+     */
     private boolean look(Members.Member member) {
         Object config;
         try {
             List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
             PdClient there = new PdClient(connection.to(urls));
-            config = Json.parse(there.getLocal("get the settings", "/pd/api/v1/config").body());
+            config =
+                    Json.parse(there.getLocal("get the configuration", "/pd/api/v1/config").body());
         } catch (CtlException e) {
-            // Whether it answers is another check.
+            // The ports check reports unreachable members.
             return false;
         }
         String name = Json.text(config, "name");
         String advertised = Json.text(config, "advertise-client-urls");
         String listed = String.join(",", member.clientUrls());
         if (!name.isEmpty() && !name.equals(member.name())) {
-            wrong.add(name + " answers at " + listed + ", the address of " + member.name());
+            wrong.add(name + " responds at " + listed + ", the address of " + member.name());
         } else if (!advertised.isEmpty() && !same(advertised, listed)) {
             wrong.add(name + " advertises " + advertised + ", but the member list says " + listed);
         }

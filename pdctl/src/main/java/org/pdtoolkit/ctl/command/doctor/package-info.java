@@ -1,2 +1,2 @@
-/** Commands for finding faults of members and of the cluster. */
+/** The {@code doctor} command and its checks. */
 package org.pdtoolkit.ctl.command.doctor;

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.Answer;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** What old versions may be thrown away, and who still needs them. */
+/** The {@code min-resolved-ts} and {@code service-gc-safepoint} commands. */
 public final class GcCommand {
     private static final String SAFE_POINT = "/pd/api/v1/gc/safepoint";
     private static final String SERVICES = "service_gc_safe_points";
@@ -25,8 +25,8 @@ public final class GcCommand {
     public static Node minResolvedTs() {
         return Pages.node(
                         "min-resolved-ts",
-                        "Shows up to when all stores have all changes.",
-                        "get the smallest resolved timestamp",
+                        "Shows the min resolved TS of all stores.",
+                        "get the min resolved TS",
                         "/pd/api/v1/min-resolved-ts")
                 .example("pdctl min-resolved-ts");
     }
@@ -34,17 +34,20 @@ public final class GcCommand {
     public static Node servicePoints() {
         return Node.command(
                         "service-gc-safepoint",
-                        "Shows which services keep old versions, the oldest first.",
+                        "Lists the service GC safe points, oldest first.",
                         GcCommand::show)
                 .example("pdctl service-gc-safepoint")
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "delete",
-                                                "Forgets what a service keeps.",
+                                                "Deletes the GC safe point of a service.",
                                                 GcCommand::forget))
-                                .argument("SERVICE", "a service_id that is shown")
-                                .about("Only when the service is gone for good: it may lose data.")
+                                .argument("SERVICE", "the service_id from the list")
+                                .about(
+                                        "Use this only if the service is permanently"
+                                                + " gone, because GC may then delete data that the"
+                                                + " service needs.")
                                 .example("pdctl service-gc-safepoint delete ticdc"));
     }
 
@@ -66,9 +69,9 @@ public final class GcCommand {
         String path = SAFE_POINT + "/" + Pages.segment(call.argument(0));
         Confirmation.ask(
                 call,
-                "old versions that " + call.argument(0) + " still needs may be lost for good",
+                "GC may permanently delete old versions that " + call.argument(0) + " still needs",
                 call.argument(0));
-        Answer answer = call.client().delete("forget the safe point", path);
+        Answer answer = call.client().delete("delete the safe point", path);
         call.show(Deeds.said(answer.message(), answer.body().strip() + "\n"));
     }
 }

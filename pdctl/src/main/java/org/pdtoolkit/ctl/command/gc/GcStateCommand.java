@@ -19,15 +19,15 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.Table;
 
 /**
- * {@code gc-state}: how far old versions are thrown away, by keyspace, and who holds it up. PD
- * tells this over gRPC only.
+ * {@code gc-state}: shows the GC safe points and barriers of keyspaces. PD exposes them only over
+ * gRPC.
  */
 public final class GcStateCommand {
     private static final String SERVICE = "pdpb.PD/";
-    private static final String GET = "get the state of the garbage collection";
+    private static final String GET = "get the GC state";
     private static final String EXAMPLE = "pdctl gc-state keyspace 4294967295";
 
-    /** Where keys lie that belong to no keyspace. */
+    /** PD's null keyspace id, for keys outside any keyspace. */
     private static final long NO_KEYSPACE = 0xffff_ffffL;
 
     private static final String GLOBAL = "global_gc_barriers";
@@ -35,19 +35,31 @@ public final class GcStateCommand {
     private GcStateCommand() {}
 
     public static Node node() {
-        return Node.group("gc-state", "Shows how far old versions are thrown away.")
+        return Node.group("gc-state", "Shows GC safe points and GC barriers.")
                 .with(
-                        barriers(Node.command("all", "In all keyspaces.", GcStateCommand::all))
+                        barriers(
+                                        Node.command(
+                                                "all",
+                                                "Shows the GC state of all keyspaces.",
+                                                GcStateCommand::all))
                                 .example("pdctl gc-state all"))
                 .with(
-                        barriers(Node.command("keyspace", "In one.", GcStateCommand::one))
-                                .argument("ID", "a keyspace; " + NO_KEYSPACE + " is none")
+                        barriers(
+                                        Node.command(
+                                                "keyspace",
+                                                "Shows the GC state of one keyspace.",
+                                                GcStateCommand::one))
+                                .argument(
+                                        "ID",
+                                        "the keyspace id, or "
+                                                + NO_KEYSPACE
+                                                + " for the null keyspace")
                                 .example(EXAMPLE));
     }
 
     private static Node barriers(Node node) {
-        return node.flag("--include-expired", "barriers too that hold up nothing any more")
-                .flag("--exclude-global-barriers", "without those of the whole cluster");
+        return node.flag("--include-expired", "include expired barriers")
+                .flag("--exclude-global-barriers", "omit the global barriers");
     }
 
     private static ProtoMessage ask(Invocation call, String method, ProtoMessage request) {
@@ -67,7 +79,9 @@ public final class GcStateCommand {
         ProtoMessage error = answer.message(1).message(2);
         if (error.number(1) != 0) {
             throw new CtlException(
-                    ExitCode.FAILED, "cannot " + GET + ": " + error.text(2), "is it bootstrapped?");
+                    ExitCode.FAILED,
+                    "cannot " + GET + ": " + error.text(2),
+                    "check that the cluster is bootstrapped: pdctl cluster status");
         }
         return answer;
     }
@@ -76,7 +90,7 @@ public final class GcStateCommand {
         return new CtlException(
                 ExitCode.NO_LEADER,
                 "cannot " + GET + ": the cluster has no leader",
-                "'pdctl health' shows which members answer");
+                "check the members with 'pdctl health'");
     }
 
     private static void all(Invocation call) {
@@ -88,7 +102,7 @@ public final class GcStateCommand {
         List<Object> shown = new ArrayList<>();
         for (ProtoMessage state : states) {
             long id = state.message(1).number(1);
-            // All others follow those of no keyspace.
+            // Skip keyspaces without keyspace-level GC, because they use the null keyspace's state.
             if (id == NO_KEYSPACE || isOwn(state)) {
                 Map<String, Object> one = new LinkedHashMap<>();
                 one.put("keyspace_id", id);
@@ -108,7 +122,9 @@ public final class GcStateCommand {
         long id = Long.parseUnsignedLong(Ids.decimal(call.argument(0), "keyspace id", EXAMPLE));
         if (id < 0 || id > NO_KEYSPACE) {
             throw CtlException.usage(
-                    "'" + call.argument(0) + "' is not a keyspace id; it has at most 32 bits",
+                    "'"
+                            + call.argument(0)
+                            + "' is not a valid keyspace id; expected an unsigned 32-bit integer",
                     "for example: " + EXAMPLE);
         }
         boolean global = !call.flag("--exclude-global-barriers");
@@ -156,7 +172,7 @@ public final class GcStateCommand {
         tree.put("gc_barriers", barriers(call, state.messages(5)));
     }
 
-    /** The lowest first: that is the one that holds it up. */
+    /** Returns the barriers sorted by timestamp. The lowest one is the one that blocks GC. */
     private static List<Object> barriers(Invocation call, List<ProtoMessage> barriers) {
         List<ProtoMessage> sorted = new ArrayList<>(barriers);
         sorted.sort((a, b) -> Long.compareUnsigned(a.number(2), b.number(2)));

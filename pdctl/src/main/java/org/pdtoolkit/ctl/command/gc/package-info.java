@@ -1,2 +1,2 @@
-/** Commands for safe points of garbage collection. */
+/** Commands for GC safe points and barriers. */
 package org.pdtoolkit.ctl.command.gc;

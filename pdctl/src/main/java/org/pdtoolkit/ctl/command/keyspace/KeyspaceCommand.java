@@ -19,13 +19,14 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code keyspace}: parts of the cluster that know nothing of one another. */
+/** {@code keyspace}: manages keyspaces, the isolated key ranges of tenants. */
 public final class KeyspaceCommand {
     private static final String KEYSPACES = "/pd/api/v2/keyspaces";
     private static final String GET = "get the keyspace";
     private static final String REFRESH = "--force_refresh_group_id";
     private static final String UPDATE = "pdctl keyspace update-config ks1 --update a=1,b=2";
-    // PD answers when its regions were split, for which it waits half a minute by default.
+    // The timeout for creating a keyspace. PD responds after the region split, for which it waits
+    // up to 30 s by default.
     private static final Duration SPLIT_WAIT = Duration.ofSeconds(40);
     private static final List<String> STATES =
             List.of("enabled", "disabled", "archived", "tombstone");
@@ -37,41 +38,48 @@ public final class KeyspaceCommand {
         return Node.group("keyspace", "Shows and changes keyspaces.")
                 .with(byIdOrName("show", "Shows a keyspace.", KeyspaceCommand::show, node -> node))
                 .with(
-                        Node.command("create", "Adds a keyspace.", KeyspaceCommand::create)
+                        Node.command("create", "Creates a keyspace.", KeyspaceCommand::create)
                                 .argument("NAME", "letters, digits, - and _")
-                                .option("--config", "KEY=VALUE,...", "its settings")
+                                .option("--config", "KEY=VALUE,...", "the keyspace's configuration")
                                 .about(
-                                        "PD answers when TiKV has split the regions at its ends,"
-                                                + " which may take half a minute.")
+                                        "Waits until TiKV has split the regions at the"
+                                                + " keyspace boundaries, which can take 30"
+                                                + " seconds.")
                                 .example("pdctl keyspace create ks1 --config a=1,b=2"))
                 .with(updateConfig())
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "update-state",
-                                                "Opens or closes one.",
+                                                "Changes the state of a keyspace.",
                                                 KeyspaceCommand::state))
-                                .argument("NAME", "a keyspace", Live.KEYSPACES)
+                                .argument("NAME", "the keyspace name", Live.KEYSPACES)
                                 .argument(
                                         "STATE", "enabled, disabled, archived or tombstone", STATES)
-                                .about("There is no way back from archived and tombstone.")
+                                .about("The archived and tombstone states cannot be undone.")
                                 .example("pdctl keyspace update-state ks1 disabled"))
                 .with(
                         Node.command("list", "Lists the keyspaces.", KeyspaceCommand::list)
-                                .option("--limit", "N", "so many at most")
-                                .option("--page_token", "TOKEN", "next_page_token of the last page")
+                                .option("--limit", "N", "maximum number of keyspaces")
+                                .option(
+                                        "--page_token",
+                                        "TOKEN",
+                                        "the next_page_token of the previous page")
                                 .example("pdctl keyspace list --limit 100"))
                 .with(
                         byIdOrName(
                                 "range",
-                                "Shows which keys a keyspace has.",
+                                "Shows the key range of a keyspace.",
                                 KeyspaceCommand::range,
-                                node -> node.flag("--raw", "the keys of raw clients")))
+                                node -> node.flag("--raw", "use the raw KV key range")))
                 .with(KeyspacePlacement.set())
                 .with(KeyspacePlacement.revert());
     }
 
-    /** What is done with the answer of a page, or with an id alone. */
+    /**
+     * A subcommand action. {@code named} is true if the argument is a keyspace name, and false if
+     * it is an id.
+     */
     private interface Deed {
         void run(Invocation call, boolean named);
     }
@@ -82,13 +90,13 @@ public final class KeyspaceCommand {
 
     private static Node byIdOrName(String name, String summary, Deed deed, Flags flags) {
         Node id =
-                Node.command("id", "The keyspace of that id.", call -> deed.run(call, false))
-                        .argument("ID", "a number")
+                Node.command("id", "Selects the keyspace by id.", call -> deed.run(call, false))
+                        .argument("ID", "the keyspace id")
                         .example("pdctl keyspace " + name + " id 1");
         Node named =
-                Node.command("name", "The keyspace of that name.", call -> deed.run(call, true))
-                        .argument("NAME", "a keyspace", Live.KEYSPACES)
-                        .option(REFRESH, "BOOL", "with true: look up its group anew")
+                Node.command("name", "Selects the keyspace by name.", call -> deed.run(call, true))
+                        .argument("NAME", "the keyspace name", Live.KEYSPACES)
+                        .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
                         .example("pdctl keyspace " + name + " name DEFAULT");
         return Node.group(name, summary).with(flags.on(id)).with(flags.on(named));
     }
@@ -127,10 +135,10 @@ public final class KeyspaceCommand {
         body.put("name", call.argument(0));
         body.put("config", pairs(call, "--config"));
         PdClient client = call.client(SPLIT_WAIT);
-        Pages.show(call, client.post("add the keyspace", KEYSPACES, Json.compact(body)));
+        Pages.show(call, client.post("create the keyspace", KEYSPACES, Json.compact(body)));
     }
 
-    /** The values of a flag, separated by commas or given one by one. */
+    /** Returns the values of a flag that may be comma-separated or repeated. */
     private static List<String> words(Invocation call, String flag) {
         List<String> words = new ArrayList<>();
         call.options(flag).forEach(value -> words.addAll(List.of(value.split(","))));
@@ -143,7 +151,7 @@ public final class KeyspaceCommand {
             int at = word.indexOf('=');
             if (at < 1) {
                 throw CtlException.usage(
-                        "'" + word + "' is not a setting; " + flag + " takes KEY=VALUE,...",
+                        "'" + word + "' is not a valid setting; " + flag + " takes KEY=VALUE,...",
                         "for example: " + UPDATE);
             }
             put(pairs, word.substring(0, at), word.substring(at + 1));
@@ -159,12 +167,18 @@ public final class KeyspaceCommand {
     }
 
     private static Node updateConfig() {
-        return Node.command("update-config", "Changes settings.", KeyspaceCommand::update)
-                .argument("NAME", "a keyspace", Live.KEYSPACES)
+        return Node.command(
+                        "update-config",
+                        "Changes the configuration of a keyspace.",
+                        KeyspaceCommand::update)
+                .argument("NAME", "the keyspace name", Live.KEYSPACES)
                 .option("--update", "KEY=VALUE,...", "settings to set")
                 .option("--remove", "KEY,...", "settings to remove")
-                .option("--expect", "KEY=VALUE,...", "change nothing unless these are so")
-                .option("--expect-absent", "KEY,...", "change nothing if one of these is there")
+                .option(
+                        "--expect",
+                        "KEY=VALUE,...",
+                        "update only if these settings have these values")
+                .option("--expect-absent", "KEY,...", "update only if these settings are absent")
                 .example(UPDATE, "pdctl keyspace update-config ks1 --update a=2 --expect a=1");
     }
 
@@ -172,7 +186,8 @@ public final class KeyspaceCommand {
         Map<String, Object> changes = pairs(call, "--update");
         words(call, "--remove").forEach(key -> put(changes, key, null));
         if (changes.isEmpty()) {
-            throw CtlException.usage("there is nothing to change", "for example: " + UPDATE);
+            throw CtlException.usage(
+                    "nothing to change: pass --update or --remove", "for example: " + UPDATE);
         }
         Map<String, Object> conditions = pairs(call, "--expect");
         words(call, "--expect-absent").forEach(key -> put(conditions, key, null));
@@ -181,20 +196,23 @@ public final class KeyspaceCommand {
         if (!conditions.isEmpty()) {
             body.put("preconditions", conditions);
         }
-        send(call, "change the keyspace", "PATCH", "/config", body);
+        send(call, "update the keyspace", "PATCH", "/config", body);
     }
 
     private static void state(Invocation call) {
         String state = call.argument(1);
         if (!STATES.contains(state.toLowerCase(Locale.ROOT))) {
             throw CtlException.usage(
-                    "'" + state + "' is not a state; expected " + String.join(", ", STATES),
+                    "'" + state + "' is not a valid state; expected " + String.join(", ", STATES),
                     "for example: pdctl keyspace update-state ks1 disabled");
         }
         if (STATES.indexOf(state.toLowerCase(Locale.ROOT)) >= FIRST_FINAL_STATE) {
             Confirmation.ask(
                     call,
-                    "there is no way back for " + call.argument(0) + " once it is " + state,
+                    "keyspace "
+                            + call.argument(0)
+                            + " cannot be restored after its state is set to "
+                            + state,
                     call.argument(0));
         }
         send(call, "change the keyspace's state", "PUT", "/state", Map.of("state", state));

@@ -13,7 +13,10 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
 
-/** {@code keyspace set-placement} and {@code revert-placement}: on which stores a keyspace lies. */
+/**
+ * {@code keyspace set-placement} and {@code revert-placement}: restricts a keyspace to stores with
+ * given labels.
+ */
 final class KeyspacePlacement {
     private static final String BUNDLES = Pages.CONFIG + "/placement-rule";
     private static final String EXAMPLE = "pdctl keyspace set-placement 1 zone=z1";
@@ -24,12 +27,14 @@ final class KeyspacePlacement {
 
     static Node set() {
         return Node.command(
-                        "set-placement", "Keeps a keyspace on some stores.", KeyspacePlacement::set)
-                .argument("ID", "a keyspace")
-                .argument("KEY=VALUE", "a label that its stores have")
-                .words("KEY=VALUE...", "more labels, all of which they have")
-                .flag("--raw", "the keys of raw clients")
-                .about("It becomes a group of placement rules, keyspace-ID.")
+                        "set-placement",
+                        "Places a keyspace on stores with given labels.",
+                        KeyspacePlacement::set)
+                .argument("ID", "the keyspace id")
+                .argument("KEY=VALUE", "a label that the stores must have")
+                .words("KEY=VALUE...", "more labels; a store must have all of them")
+                .flag("--raw", "use the raw KV key range")
+                .about("Creates a placement rule group named keyspace-ID.")
                 .example(EXAMPLE);
     }
 
@@ -37,9 +42,9 @@ final class KeyspacePlacement {
         return Confirmation.flag(
                         Node.command(
                                 "revert-placement",
-                                "Lets a keyspace lie anywhere again.",
+                                "Removes the placement rules of a keyspace.",
                                 KeyspacePlacement::revert))
-                .argument("ID", "a keyspace")
+                .argument("ID", "the keyspace id")
                 .example("pdctl keyspace revert-placement 1");
     }
 
@@ -51,7 +56,7 @@ final class KeyspacePlacement {
             int at = label.indexOf('=');
             if (at < 1 || at == label.length() - 1) {
                 throw CtlException.usage(
-                        "'" + label + "' is not a label; expected KEY=VALUE",
+                        "'" + label + "' is not a valid label; expected KEY=VALUE",
                         "for example: " + EXAMPLE);
             }
             Map<String, Object> constraint = new LinkedHashMap<>();
@@ -93,7 +98,7 @@ final class KeyspacePlacement {
                 call,
                 "the placement rules of keyspace " + id + " will be deleted",
                 call.argument(0));
-        call.client().delete("take the placement back", BUNDLES + "/keyspace-" + id);
+        call.client().delete("revert the placement", BUNDLES + "/keyspace-" + id);
         say(call, "Successfully reverted placement rules for keyspace " + id);
     }
 

@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 
-/** {@code meta-service-group}: outside services that keep metadata for keyspaces. */
+/** {@code meta-service-group}: manages the external services that store keyspace metadata. */
 public final class MetaGroupCommand {
     private static final String GROUPS = "/pd/api/v2/meta-service-groups";
     private static final String UPSERT =
@@ -23,41 +23,49 @@ public final class MetaGroupCommand {
     public static Node node() {
         return Node.group(
                         "meta-service-group",
-                        "Spreads keyspaces over outside services for their metadata.")
+                        "Manages external services that store keyspace metadata.")
                 .with(
-                        Pages.node("list", "Lists the groups.", "list the groups", GROUPS)
+                        Pages.node(
+                                        "list",
+                                        "Lists the groups.",
+                                        "list the meta-service groups",
+                                        GROUPS)
                                 .example("pdctl meta-service-group list"))
                 .with(
                         Node.command(
                                         "upsert",
                                         "Adds groups, or changes their addresses.",
                                         MetaGroupCommand::upsert)
-                                .option("-g", "--group", "ID=ADDRESS,...", "a group; repeatable")
+                                .option(
+                                        "-g",
+                                        "--group",
+                                        "ID=ADDRESS,...",
+                                        "a group id and its addresses; repeatable")
                                 .example(UPSERT))
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "delete",
-                                                "Removes groups that no keyspace is in.",
+                                                "Deletes groups that have no keyspaces.",
                                                 MetaGroupCommand::delete))
-                                .argument("ID", "a group")
-                                .words("ID...", "further groups")
+                                .argument("ID", "the group id")
+                                .words("ID...", "more group ids")
                                 .example("pdctl meta-service-group delete g1"))
                 .with(
                         Node.command(
                                         "set-enabled",
-                                        "Says whether new keyspaces are given to a group.",
+                                        "Sets whether a group accepts new keyspaces.",
                                         MetaGroupCommand::enable)
-                                .argument("ID", "a group")
+                                .argument("ID", "the group id")
                                 .argument("BOOL", "true or false", List.of("true", "false"))
                                 .example("pdctl meta-service-group set-enabled g1 true"))
                 .with(
                         Node.command(
                                         "set-assignment-count",
-                                        "Corrects how many keyspaces count as a group's own.",
+                                        "Sets the count of keyspaces assigned to a group.",
                                         MetaGroupCommand::count)
-                                .argument("ID", "a group")
-                                .argument("COUNT", "a number")
+                                .argument("ID", "the group id")
+                                .argument("COUNT", "the number of keyspaces")
                                 .dashedArguments()
                                 .example("pdctl meta-service-group set-assignment-count g1 0"));
     }
@@ -68,7 +76,7 @@ public final class MetaGroupCommand {
             int at = group.indexOf('=');
             if (at < 1 || group.length() == at + 1) {
                 throw CtlException.usage(
-                        "'" + group + "' is not a group; -g takes ID=ADDRESS,...",
+                        "'" + group + "' is not a valid group; -g takes ID=ADDRESS,...",
                         "for example: " + UPSERT);
             }
             if (groups.put(group.substring(0, at).strip(), group.substring(at + 1)) != null) {
@@ -77,17 +85,17 @@ public final class MetaGroupCommand {
             }
         }
         if (groups.isEmpty()) {
-            throw CtlException.usage("there is no group to add", "for example: " + UPSERT);
+            throw CtlException.usage("--group is required", "for example: " + UPSERT);
         }
-        patch(call, "change the groups", GROUPS, groups);
+        patch(call, "update the meta-service groups", GROUPS, groups);
     }
 
     private static void delete(Invocation call) {
         Map<String, Object> groups = new TreeMap<>();
         call.arguments().forEach(id -> groups.put(id, null));
         String ids = String.join(" ", call.arguments());
-        Confirmation.ask(call, "PD will forget the addresses of " + ids, ids);
-        patch(call, "remove the groups", GROUPS, groups);
+        Confirmation.ask(call, "these meta-service groups will be deleted: " + ids, ids);
+        patch(call, "delete the meta-service groups", GROUPS, groups);
     }
 
     private static void enable(Invocation call) {
@@ -109,7 +117,7 @@ public final class MetaGroupCommand {
     private static void status(Invocation call, String name, Object value) {
         patch(
                 call,
-                "change the group",
+                "update the meta-service group",
                 GROUPS + "/" + Pages.segment(call.argument(0)) + "/status",
                 Map.of(name, value));
     }

@@ -7,7 +7,9 @@ import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.Json;
 
-/** {@code resource-manager}: how the consumption of resource groups is counted. */
+/**
+ * {@code resource-manager}: shows and changes the configuration of the resource group controller.
+ */
 public final class ResourceCommand {
     private static final String CONTROLLER = "/resource-manager/api/v1/config/controller";
 
@@ -16,24 +18,37 @@ public final class ResourceCommand {
     public static Node node() {
         String words = "pdctl resource-manager config controller ";
         Node controller =
-                Node.group("controller", "Shows and changes the settings of all clients.")
+                Node.group("controller", "Shows and changes the client-side controller settings.")
                         .with(
-                                Pages.node("show", "Shows them.", "get the settings", CONTROLLER)
+                                Pages.node(
+                                                "show",
+                                                "Shows the controller settings.",
+                                                "get the controller settings",
+                                                CONTROLLER)
                                         .example(words + "show"))
                         .with(
-                                Node.command("set", "Changes one.", ResourceCommand::set)
-                                        .argument("KEY", "as shown, without its section")
-                                        .argument("VALUE", "a number or a text")
+                                Node.command(
+                                                "set",
+                                                "Changes a controller setting.",
+                                                ResourceCommand::set)
+                                        .argument("KEY", "the setting name, without its section")
+                                        .argument("VALUE", "a number or a string")
                                         .dashedArguments()
                                         .example(words + "set ltb-max-wait-duration 10s"));
-        return Node.group("resource-manager", "Shows and steers how resource groups are served.")
-                .with(Node.group("config", "Its settings.").with(controller));
+        return Node.group("resource-manager", "Configures the resource manager.")
+                .with(
+                        Node.group("config", "Shows and changes the resource manager's settings.")
+                                .with(controller));
     }
 
     private static void set(Invocation call) {
         String key = call.argument(0);
         Object value = Values.numberOrText(call.argument(1));
-        call.client().post("change the settings", CONTROLLER, Json.compact(Map.of(key, value)));
+        call.client()
+                .post(
+                        "change the controller settings",
+                        CONTROLLER,
+                        Json.compact(Map.of(key, value)));
         call.success(Map.of("key", key, "value", value));
     }
 }

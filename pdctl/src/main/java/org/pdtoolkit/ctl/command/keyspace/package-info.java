@@ -1,2 +1,2 @@
-/** Commands for keyspaces and the groups that serve or limit them. */
+/** Commands for keyspaces, meta-service groups and the resource manager. */
 package org.pdtoolkit.ctl.command.keyspace;

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.OperatorWords;
 import org.pdtoolkit.ctl.client.ClusterState;
 
-/** What is different between two looks at a cluster, as sentences. */
+/** Describes the differences between two cluster snapshots as event messages. */
 final class Changes {
     private Changes() {}
 
@@ -18,19 +18,22 @@ final class Changes {
         String led = before.members().leader();
         String leads = now.members().leader();
         if (!leads.equals(led)) {
-            changes.add(leads.isEmpty() ? led + " no longer leads" : leads + " leads PD now");
+            changes.add(
+                    leads.isEmpty()
+                            ? led + " is no longer the PD leader"
+                            : leads + " is now the PD leader");
         }
         compare(changes, "member ", members(before), members(now));
         compare(changes, "store ", stores(before), stores(now));
         if (before.regions() != now.regions()) {
-            changes.add("regions: " + before.regions() + " became " + now.regions());
+            changes.add("region count changed from " + before.regions() + " to " + now.regions());
         }
         Set<String> known = new HashSet<>();
         before.operators().forEach(text -> known.add(OperatorWords.of(text).brief()));
         for (String text : now.operators()) {
             OperatorWords operator = OperatorWords.of(text);
             if (!known.contains(operator.brief())) {
-                changes.add(operator.sentence("began"));
+                changes.add(operator.sentence("started"));
             }
         }
         return changes;
@@ -42,9 +45,9 @@ final class Changes {
                 (name, state) -> {
                     String last = old.get(name);
                     if (last == null) {
-                        // PD calls a store Down that has not sent its first heartbeat.
+                        // PD reports a new store as Down until its first heartbeat.
                         boolean silent = state.equals("Down");
-                        String how = silent ? "sends no heartbeat yet" : "is " + state;
+                        String how = silent ? "has not sent a heartbeat yet" : "is " + state;
                         changes.add(kind + name + " has joined and " + how);
                     } else if (!state.equals(last)) {
                         changes.add(kind + name + " is " + state);
@@ -52,7 +55,7 @@ final class Changes {
                 });
         for (String name : old.keySet()) {
             if (!now.containsKey(name)) {
-                changes.add(kind + name + " is gone");
+                changes.add(kind + name + " was removed");
             }
         }
     }
@@ -71,7 +74,7 @@ final class Changes {
         return stores;
     }
 
-    /** How things stand, for somebody who begins to look. */
+    /** Returns the summary of the current state that {@code events --follow} prints first. */
     static List<String> opening(ClusterState now) {
         List<String> lines = new ArrayList<>();
         lines.add("members: " + tally(members(now).values()));
@@ -80,11 +83,11 @@ final class Changes {
             return lines;
         }
         lines.add("stores: " + tally(stores(now).values()) + "; regions: " + now.regions());
-        now.operators().forEach(text -> lines.add(OperatorWords.of(text).sentence("is under way")));
+        now.operators().forEach(text -> lines.add(OperatorWords.of(text).sentence("is running")));
         return lines;
     }
 
-    /** How many there are of each state, as in "3 Up, 1 Down". */
+    /** Formats the count of each state, as in "3 Up, 1 Down". */
     private static String tally(Iterable<String> states) {
         Map<String, Integer> counts = new LinkedHashMap<>();
         states.forEach(state -> counts.merge(state, 1, Integer::sum));

@@ -10,8 +10,8 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * The operators that PD is done with, each told once. PD keeps them for ten minutes, so that one
- * which took less time than there is between two looks is not missed.
+ * Polls PD for finished operators and returns each one once. PD keeps them for ten minutes, so an
+ * operator that starts and ends between two polls is still reported.
  */
 final class EndedOperators {
     private static final String PATH = "/pd/api/v1/operators/records";
@@ -19,7 +19,10 @@ final class EndedOperators {
     private Set<String> told = Set.of();
     private long latest;
 
-    /** Those that ended since the last call; at the first call, all that PD still knows. */
+    /**
+     * Returns the operators that finished since the previous call. The first call returns all that
+     * PD has kept.
+     */
     List<String> next(PdClient client) {
         List<String> fresh = new ArrayList<>();
         List<String> all = read(client);
@@ -37,12 +40,13 @@ final class EndedOperators {
         List<String> all = new ArrayList<>();
         try {
             String path = PATH + (latest == 0 ? "" : "?from=" + latest);
-            Object tree = Json.parse(client.get("get what was done to regions", path).body());
+            Object tree = Json.parse(client.get("get the finished operators", path).body());
             if (tree instanceof List<?> list) {
                 list.forEach(text -> all.add(String.valueOf(text)));
             }
         } catch (CtlException e) {
-            // This is how PD says that there are none; one that is very old does not know the path.
+            // PD returns ErrOperatorNotFound for an empty list, and very old versions lack the
+            // endpoint.
             boolean none = e.getMessage().contains("ErrOperatorNotFound");
             if (!none && e.exit() != ExitCode.NOT_FOUND) {
                 throw e;

@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code events}: what changes in a cluster, a line each, as it happens. */
+/** {@code events}: prints one line for each change in the cluster. */
 public final class EventsCommand {
     private static final String FOLLOW = "--follow";
     private static final long PAUSE_MILLIS = 1_000;
@@ -25,22 +25,30 @@ public final class EventsCommand {
     private EventsCommand() {}
 
     public static Node node() {
-        return Node.command("events", "Tells what changes in the cluster.", EventsCommand::run)
-                .flag("-f", FOLLOW, "begin with how things stand, go on until Ctrl-C")
+        return Node.command(
+                        "events",
+                        "Prints changes in the cluster as they happen.",
+                        EventsCommand::run)
+                .flag("-f", FOLLOW, "print the current state, then follow until Ctrl-C")
                 .about(
-                        "Leaders, members and stores that come and go, and what PD begins and ends"
-                                + " doing to regions. Without --follow it ends at the first"
-                                + " change. PD is asked once a second.")
+                        "Reports leader changes, member and store state changes, and"
+                                + " operators that start or finish. Polls PD once a second."
+                                + " Without --follow, exits after the first change.")
                 .example("pdctl events -f", "pdctl events -f -o jsonl");
     }
 
     private static void run(Invocation call) {
         EndedOperators ended = new EndedOperators();
         if (call.flag(FOLLOW)) {
-            // One answer is enough for the first line; all of them take a while on a busy PD.
+            // Print the leader after one request, because a full snapshot can be slow on a busy PD.
             String body = call.client().get("get the members", Members.PATH).body();
             String leader = Members.parse(body).leader();
-            tell(call, List.of(leader.isEmpty() ? "no member leads PD" : leader + " leads PD"));
+            tell(
+                    call,
+                    List.of(
+                            leader.isEmpty()
+                                    ? "there is no PD leader"
+                                    : leader + " is the PD leader"));
         }
         ClusterState before = ClusterState.read(call.client());
         if (call.flag(FOLLOW)) {
@@ -49,7 +57,7 @@ public final class EventsCommand {
         if (!before.stores().isEmpty()) {
             ended.next(call.client());
         }
-        // That no member leads is news here, nothing to wait for.
+        // Report a missing leader as an event instead of waiting for an election.
         PdClient client = call.failFastClient();
         boolean answers = true;
         while (true) {
@@ -65,7 +73,7 @@ public final class EventsCommand {
                     }
                 }
                 if (!answers) {
-                    changes.add(0, "PD answers again");
+                    changes.add(0, "PD is responding again");
                 }
                 answers = true;
                 before = now;
@@ -73,7 +81,7 @@ public final class EventsCommand {
                 if (e.exit() == ExitCode.INTERRUPTED) {
                     throw CtlException.told(e.exit());
                 }
-                changes = answers ? List.of("no answer: " + e.getMessage()) : List.of();
+                changes = answers ? List.of("PD is not responding: " + e.getMessage()) : List.of();
                 answers = false;
             }
             tell(call, changes);

@@ -15,25 +15,25 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.TsoMeter;
 import org.pdtoolkit.ctl.render.Console;
 
-/** {@code top}: the whole cluster on one live page. */
+/** {@code top}: a live dashboard of the cluster. */
 public final class TopCommand {
     private static final String INTERVAL = "--interval";
     private static final String ONCE = "--once";
     private static final Duration USUAL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration PATIENCE_MAX = Duration.ofSeconds(3);
-    // Long enough to count timestamps, short enough to wait for.
+    // The first sampling period of the TSO rate, which delays the first screen.
     private static final long FIRST_COUNT_MILLIS = 250;
 
     private TopCommand() {}
 
     public static Node node() {
         return Node.command(
-                        "top", "Shows members, stores and load on one live page.", TopCommand::run)
-                .option(INTERVAL, "TIME", "pause between two looks (2s)")
-                .flag(ONCE, "show one page and end, as in a pipe")
+                        "top", "Shows a live view of members, stores and load.", TopCommand::run)
+                .option(INTERVAL, "TIME", "refresh interval, default 2s")
+                .flag(ONCE, "print once and exit (the default in a pipe)")
                 .about(
-                        "Members, the leader and its timestamps a second, stores, the busiest"
-                                + " regions and what is being done to regions. Ctrl-C ends it.")
+                        "Shows the members, the leader and its TSO rate, the stores, hot"
+                                + " regions and running operators. Press Ctrl-C to exit.")
                 .example("pdctl top", "pdctl top --interval 5s");
     }
 
@@ -42,11 +42,12 @@ public final class TopCommand {
         Duration pause = interval == null ? USUAL_INTERVAL : Durations.parse(INTERVAL, interval);
         Console console = call.session().console();
         Connection connection = quick(call.settings().connection());
-        // A client of its own: that no member leads belongs on the page.
+        // Use a client that does not wait for a leader, so that the screen shows when there is
+        // none.
         PdClient client = new PdClient(connection);
         TsoMeter meter = new TsoMeter(connection);
         boolean live = console.tty().out() && !call.flag(ONCE);
-        // The first look fails as any command does; later ones are on the page.
+        // A failure of the first poll ends the command. Later failures are shown on the screen.
         ClusterState state = ClusterState.read(client);
         rate(meter, state);
         client.pause(FIRST_COUNT_MILLIS);
@@ -76,7 +77,7 @@ public final class TopCommand {
         }
     }
 
-    /** A page that hangs for long tells nothing. */
+    /** Caps the request timeout, so that the screen does not freeze for long. */
     private static Connection quick(Connection to) {
         return to.timeout().compareTo(PATIENCE_MAX) > 0 ? to.within(PATIENCE_MAX) : to;
     }
@@ -87,7 +88,8 @@ public final class TopCommand {
                 try {
                     return meter.rate(member.clientUrls());
                 } catch (CtlException e) {
-                    // Its address may hold inside the cluster only; the page shows the rest.
+                    // The leader's URL may be reachable only inside the cluster. Show the rate as
+                    // unknown.
                     return -1;
                 }
             }

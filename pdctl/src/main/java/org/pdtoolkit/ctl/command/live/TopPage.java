@@ -16,10 +16,10 @@ import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Sections;
 
 /**
- * The page of {@code top}.
+ * Renders one screen of {@code top}.
  *
- * @param tsoRate timestamps a second; below 0 when unknown
- * @param trouble why the last look failed; empty when it did not
+ * @param tsoRate timestamps per second; negative if unknown
+ * @param trouble the error of the last poll; empty if it succeeded
  */
 record TopPage(Settings settings, ClusterState state, double tsoRate, String trouble) {
     private static final int NARROW_COLUMNS = 80;
@@ -32,7 +32,7 @@ record TopPage(Settings settings, ClusterState state, double tsoRate, String tro
         Sections page = new Sections(screen, paint);
         page.head(head(paint, time));
         if (!trouble.isEmpty()) {
-            page.alarm("last answer above; now: " + trouble);
+            page.alarm("showing stale data: " + trouble);
         }
         page.section("MEMBER        STATE      ROLE     PRIO  ADDRESS", 2, members(paint));
         int bar = BAR_COLUMNS + Math.max(0, screen.width() - NARROW_COLUMNS) / 4;
@@ -78,7 +78,7 @@ record TopPage(Settings settings, ClusterState state, double tsoRate, String tro
             lines.add(
                     SafeText.cell(paint.plain(member.name()), 14)
                             + paint.as(ill ? Paint.Style.BAD : Paint.Style.GOOD, health)
-                            + SafeText.cell(leads ? "leader" : "member", 9)
+                            + SafeText.cell(leads ? "leader" : "follower", 9)
                             + SafeText.cell(Long.toString(member.leaderPriority()), 6)
                             + paint.plain(String.join(",", member.clientUrls())));
         }
@@ -122,12 +122,12 @@ record TopPage(Settings settings, ClusterState state, double tsoRate, String tro
                         + SafeText.cell("DISK", bar + 6)
                         + SafeText.cell("WRITE/s", 10)
                         + "READ/s";
-        // What needs somebody comes first, so that it is not what a small screen leaves out.
+        // List stores that are not Up first, so that a small screen does not cut them off.
         ill.addAll(well);
         page.section(title, 3, ill);
     }
 
-    /** PD moves nothing more to a store that is four fifths full. */
+    /** Formats the disk usage, highlighted from 80%, where PD stops moving regions to the store. */
     private static String share(double used, Paint paint) {
         String text = SafeText.cell(" " + Math.round(used * 100) + "%", 6);
         if (used < FULL_SHARE) {

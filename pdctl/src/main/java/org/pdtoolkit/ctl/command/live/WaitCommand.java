@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
-/** {@code wait}: holds a script up until the cluster is as it must be for the next step. */
+/** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
     private static final String LIMIT = "--limit";
     private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
@@ -24,39 +24,46 @@ public final class WaitCommand {
 
     private WaitCommand() {}
 
-    /** Looks once; empty when it is so, else what is still missing. */
+    /**
+     * A condition to poll. Returns an empty string if it holds, otherwise the reason why it does
+     * not.
+     */
     private interface Condition {
         String missing(PdClient client);
     }
 
     public static Node node() {
-        return Node.group("wait", "Waits until the cluster is ready for the next step.")
-                .about("For scripts: the exit code is 5 when the time is over.")
+        return Node.group("wait", "Waits until the cluster reaches a given state.")
+                .about("Intended for scripts. Exits with 5 on timeout.")
                 .with(
                         limited(
                                 "ready",
-                                "Until there is a leader and all members are healthy.",
+                                "Waits until there is a leader and all members are healthy.",
                                 call -> await(call, WaitCommand::ready),
                                 "pdctl wait ready && systemctl restart pd-node@pd2"))
                 .with(
                         limited(
                                 "idle",
-                                "Until PD moves nothing and no replica is missing.",
+                                "Waits until no operator runs and no peer is missing or down.",
                                 call -> await(call, WaitCommand::idle),
                                 "pdctl wait idle --limit 1h"))
                 .with(
                         limited(
                                         "store",
-                                        "Until a store is in a state.",
+                                        "Waits until a store reaches a state.",
                                         WaitCommand::store,
                                         "pdctl store delete 4 && pdctl wait store 4 Tombstone")
-                                .argument("ID", "a store", Live.STORES)
+                                .argument("ID", "the store id", Live.STORES)
                                 .argument("STATE", "Up, Offline or Tombstone", STATES));
     }
 
     private static Node limited(String name, String summary, Action action, String example) {
         return Node.command(name, summary, action)
-                .option(LIMIT, "TIME", "wait no longer (5m)", List.of("1m", "10m", "1h"))
+                .option(
+                        LIMIT,
+                        "TIME",
+                        "maximum time to wait, default 5m",
+                        List.of("1m", "10m", "1h"))
                 .example(example);
     }
 
@@ -65,7 +72,7 @@ public final class WaitCommand {
         String state = call.argument(1);
         if (!STATES.contains(state)) {
             throw CtlException.usage(
-                    "'" + state + "' is no state to wait for; expected Up, Offline or Tombstone",
+                    "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",
                     "for example: pdctl wait store 4 Tombstone");
         }
         await(
@@ -83,7 +90,7 @@ public final class WaitCommand {
         if (members.leader().isEmpty()) {
             return "there is no leader";
         }
-        String health = client.get("get the health", "/pd/api/v1/health").body();
+        String health = client.get("get the member health", "/pd/api/v1/health").body();
         if (Json.parse(health) instanceof List<?> all) {
             for (Object member : all) {
                 if (!Json.text(member, "health").equals("true")) {
@@ -98,11 +105,12 @@ public final class WaitCommand {
         String operators = client.get("get the operators", "/pd/api/v1/operators").body();
         int busy = Json.parse(operators) instanceof List<?> list ? list.size() : 0;
         if (busy > 0) {
-            return busy + " operators are under way";
+            return busy + " operators are running";
         }
         for (String kind : List.of("miss-peer", "down-peer")) {
             String path = "/pd/api/v1/regions/check/" + kind;
-            String count = Json.text(Json.parse(client.get("check", path).body()), "count");
+            String count =
+                    Json.text(Json.parse(client.get("check the regions", path).body()), "count");
             if (!count.isEmpty() && !count.equals("0")) {
                 return count + " regions have a " + kind;
             }
@@ -125,8 +133,8 @@ public final class WaitCommand {
             if (System.nanoTime() - start > longest.toNanos()) {
                 throw new CtlException(
                         ExitCode.UNKNOWN_OUTCOME,
-                        "the time is over: " + missing,
-                        "'pdctl doctor' may know why; --limit waits longer");
+                        "timed out: " + missing,
+                        "run 'pdctl doctor' to find the cause, or raise --limit");
             }
             if (!missing.equals(told)) {
                 call.note(missing);
@@ -136,7 +144,10 @@ public final class WaitCommand {
         }
     }
 
-    /** A cluster that restarts does not answer for a while; that is what one waits for. */
+    /**
+     * Polls the condition once. An unreachable or leaderless cluster counts as not ready, because
+     * it may be restarting.
+     */
     private static String look(PdClient client, Condition condition) {
         try {
             return condition.missing(client);
@@ -148,7 +159,7 @@ public final class WaitCommand {
             if (!passes) {
                 throw e;
             }
-            return e.exit() == ExitCode.NO_LEADER ? "there is no leader" : "PD does not answer";
+            return e.exit() == ExitCode.NO_LEADER ? "there is no leader" : "PD is not responding";
         }
     }
 }

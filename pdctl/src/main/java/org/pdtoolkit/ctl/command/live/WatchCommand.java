@@ -10,18 +10,18 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Differences;
 
-/** {@code watch INTERVAL COMMAND...}: runs a command again and again until Ctrl-C. */
+/** {@code watch INTERVAL COMMAND...}: repeats a command until Ctrl-C. */
 public final class WatchCommand {
     private WatchCommand() {}
 
     public static Node node() {
         return Node.command("watch", "Repeats a command until Ctrl-C.", WatchCommand::run)
-                .argument("INTERVAL", "pause between two runs: seconds, or a duration as 500ms")
+                .argument("INTERVAL", "time between runs: seconds, or a duration such as 500ms")
                 .words("COMMAND", "the command with its flags")
                 .firstWordEndsFlags()
                 .about(
-                        "On a terminal each run replaces the one before it, and what has changed is"
-                                + " marked.")
+                        "On a terminal, each run replaces the previous output and"
+                                + " highlights the changes.")
                 .example("pdctl watch 2 health");
     }
 
@@ -50,7 +50,8 @@ public final class WatchCommand {
             String marked = before == null ? now : Differences.marked(before, now, console.paint());
             console.page(fitting(title + "\n\n" + marked, console), before == null);
             before = now;
-            // A cluster that is away for a moment is what one watches for; a typo stays a typo.
+            // Keep watching through cluster errors, which may be temporary, but stop on a usage
+            // error.
             boolean over = exit == ExitCode.INTERRUPTED || exit == ExitCode.BROKEN_PIPE;
             if (over || exit == ExitCode.USAGE) {
                 throw CtlException.told(exit);
@@ -62,7 +63,7 @@ public final class WatchCommand {
         }
     }
 
-    /** The beginning of a text that is higher than the screen; all of it in a pipe. */
+    /** Truncates the text to the screen height. Output to a pipe is not truncated. */
     private static String fitting(String text, Console console) {
         int rows = console.screen().rows();
         String[] lines = text.split("\n", -1);

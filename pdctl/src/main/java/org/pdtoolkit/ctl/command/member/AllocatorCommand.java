@@ -19,7 +19,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code tso allocators}: which member serves the timestamps of each datacentre. */
+/** {@code tso allocators}: shows and transfers the local TSO allocator of each datacentre. */
 final class AllocatorCommand {
     private static final String LEADERS = "tso_allocator_leaders";
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
@@ -30,21 +30,21 @@ final class AllocatorCommand {
     static Node node() {
         return Node.command(
                         "allocators",
-                        "Shows which member serves the timestamps of each datacentre.",
+                        "Shows the local TSO allocator of each datacentre.",
                         AllocatorCommand::show)
-                .about("There are none unless enable-local-tso is set on the members.")
+                .about("Local allocators exist only if enable-local-tso is set on the members.")
                 .example("pdctl tso allocators", "pdctl tso allocators -o table")
                 .with(
                         Node.command(
                                         "transfer",
                                         "Moves a datacentre's allocator to a member.",
                                         AllocatorCommand::transfer)
-                                .argument("DC", "a datacentre")
-                                .argument("NAME", "the member that shall serve it", Live.MEMBERS)
+                                .argument("DC", "the datacentre")
+                                .argument("NAME", "the target member", Live.MEMBERS)
                                 .option(
                                         "--wait",
                                         "DURATION",
-                                        "how long to wait until it does, default 10s")
+                                        "how long to wait for the transfer, default 10s")
                                 .example("pdctl tso allocators transfer dc-1 pd2"));
     }
 
@@ -52,7 +52,7 @@ final class AllocatorCommand {
         Object tree = members(call.client());
         Object leaders = Json.field(tree, LEADERS);
         if (leaders == null) {
-            call.note("no datacentre has timestamps of its own: enable-local-tso is off");
+            call.note("there are no local TSO allocators: enable-local-tso is off");
         }
         call.show(new AllocatorView(tree));
     }
@@ -71,8 +71,8 @@ final class AllocatorCommand {
         if (!leaders(before).containsKey(datacentre)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "no datacentre '" + datacentre + "' has timestamps of its own",
-                    "'pdctl tso allocators' shows those that have");
+                    "datacentre '" + datacentre + "' has no local TSO allocator",
+                    "'pdctl tso allocators' lists the allocators");
         }
         try {
             client.post(
@@ -91,12 +91,15 @@ final class AllocatorCommand {
                     name
                             + " is not in "
                             + datacentre
-                            + ": a member there takes the allocator back after ten seconds");
+                            + ": a member in that datacentre will take the allocator back after"
+                            + " ten seconds");
         }
         call.success(Map.of("datacentre", datacentre, "member", name));
     }
 
-    /** PD takes the order and answers at once; this stays until it was carried out. */
+    /**
+     * Polls until the transfer is complete, because PD responds before it performs the transfer.
+     */
     private static void await(PdClient client, String datacentre, String name, long waitNanos) {
         long end = System.nanoTime() + waitNanos;
         String seen;
@@ -109,15 +112,15 @@ final class AllocatorCommand {
         } while (System.nanoTime() - end < 0);
         throw new CtlException(
                 ExitCode.UNKNOWN_OUTCOME,
-                "PD took the order, but "
+                "PD accepted the request, but "
                         + name
-                        + " was not seen to serve "
+                        + " did not become the allocator of "
                         + datacentre
                         + " within "
                         + Durations.format(waitNanos)
                         + ": "
-                        + (seen.isEmpty() ? "nobody does" : seen + " does"),
-                "it may still happen: look with 'pdctl tso allocators'");
+                        + (seen.isEmpty() ? "there is no allocator" : seen + " is the allocator"),
+                "the transfer may still complete; check with 'pdctl tso allocators'");
     }
 
     private static Map<?, ?> leaders(Object members) {
@@ -125,9 +128,9 @@ final class AllocatorCommand {
     }
 
     /**
-     * One row a datacentre.
+     * The allocators, one row per datacentre.
      *
-     * @param members the answer of {@link Members#PATH}
+     * @param members the parsed response of {@link Members#PATH}
      */
     record AllocatorView(Object members) implements View {
         @Override
@@ -157,12 +160,11 @@ final class AllocatorCommand {
                                 rows.add(
                                         List.of(
                                                 name.toString(),
-                                                served.isEmpty() ? "(nobody)" : served,
+                                                served.isEmpty() ? "(none)" : served,
                                                 MemberView.urls(Json.list(leader, "client_urls")),
                                                 String.join(",", there(name.toString()))));
                             });
-            return new Table(
-                    List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS THERE"), rows);
+            return new Table(List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS"), rows);
         }
 
         private List<String> there(String datacentre) {

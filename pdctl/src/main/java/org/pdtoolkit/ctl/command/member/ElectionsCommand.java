@@ -9,7 +9,7 @@ import org.pdtoolkit.ctl.cli.Tabled;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
-/** {@code member history}: the last elections of a leader. */
+/** {@code member history}: lists the recent leader elections. */
 final class ElectionsCommand {
     private static final String PATH = "/pd/api/v1/members/elections";
 
@@ -28,12 +28,13 @@ final class ElectionsCommand {
     static Node node() {
         return Node.command(
                         "history",
-                        "Shows the last elections of a leader, and why each took place.",
+                        "Shows the recent leader elections and their causes.",
                         ElectionsCommand::show)
                 .about(
-                        "The times are those of the phases: without a leader of the Raft group,"
-                                + " winning the leadership of PD, and getting ready to serve. Any"
-                                + " member tells them. pd-node keeps the last 50; PD keeps none.")
+                        "The durations are the phases of an election: no Raft leader,"
+                                + " claiming the PD leadership, and preparing to serve. Any member"
+                                + " can report them. pd-node keeps the last 50 elections;"
+                                + " pd-server keeps none.")
                 .example("pdctl member history", "pdctl member history -o table");
     }
 
@@ -41,7 +42,7 @@ final class ElectionsCommand {
         call.show(new Tabled(Pages.ofPdNode(call, "elections", PATH), ElectionsCommand::columns));
     }
 
-    /** One row an election, newest first. */
+    /** Returns one row per election, newest first. */
     private static Table columns(Object elections) {
         List<List<String>> rows = new ArrayList<>();
         for (Object election : (List<?>) elections) {
@@ -51,7 +52,7 @@ final class ElectionsCommand {
                 List.of(
                         "TIME",
                         "LEADER",
-                        "BEFORE",
+                        "PREVIOUS",
                         "CAUSE",
                         "LEADERLESS (MS)",
                         "CLAIM (MS)",

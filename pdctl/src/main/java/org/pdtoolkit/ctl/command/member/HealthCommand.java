@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
-/** {@code health}: which members answer, and whether they are enough. */
+/** {@code health}: shows which members are healthy and whether they form a majority. */
 public final class HealthCommand {
     private static final String STRICT = "--strict";
 
@@ -20,18 +20,18 @@ public final class HealthCommand {
 
     public static Node node() {
         return Node.command("health", "Shows which members are healthy.", HealthCommand::run)
-                .flag(STRICT, "exit with 9 when only some of the members are healthy")
+                .flag(STRICT, "exit with 9 if a minority of members is unhealthy")
                 .about(
-                        "A member is healthy when it answers the one asked. Without a majority of"
-                                + " healthy members the exit code is 6: such a cluster gives out no"
-                                + " timestamps.")
-                .example("pdctl health", "pdctl health --strict || echo look after it");
+                        "A member is healthy if it responds to the member that pdctl"
+                                + " connects to. Exits with 6 if the healthy members are not a"
+                                + " majority, because the cluster then cannot allocate timestamps.")
+                .example("pdctl health", "pdctl health --strict || echo unhealthy");
     }
 
     private static void run(Invocation call) {
-        Answer answer = call.client().get("get the health of the members", "/pd/api/v1/health");
+        Answer answer = call.client().get("get the member health", "/pd/api/v1/health");
         call.show(new Tabled(answer.body().strip() + "\n", HealthCommand::columns));
-        // A quick look before JSON is loaded: most of the time all is well.
+        // Avoid loading the JSON parser in the common case that all members are healthy.
         if (answer.body().contains("false")) {
             judge(Json.parse(answer.body()), call.flag(STRICT));
         }
@@ -52,8 +52,10 @@ public final class HealthCommand {
         String text = ill.size() + " of " + members.size() + " members are not healthy: ";
         throw new CtlException(
                 majority ? ExitCode.PARTIAL : ExitCode.NO_LEADER,
-                text + String.join(", ", ill) + (majority ? "" : "; the others are no majority"),
-                "are these servers running, and can they reach each other?");
+                text
+                        + String.join(", ", ill)
+                        + (majority ? "" : "; the healthy members are not a majority"),
+                "check that these members are running and can reach each other");
     }
 
     private static boolean isHealthy(Object member) {

@@ -17,8 +17,8 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * {@code member leader transfer} and {@code resign}. PD only takes the order and answers at once;
- * these commands stay until the cluster says that it happened.
+ * {@code member leader transfer} and {@code resign}. PD responds before the leader changes, so
+ * these commands poll until the change is visible.
  */
 final class LeaderMove {
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
@@ -30,9 +30,9 @@ final class LeaderMove {
         return waiting(
                 Node.command(
                                 "transfer",
-                                "Moves the leadership to a member and waits until it leads.",
+                                "Transfers the leadership and waits for the new leader.",
                                 LeaderMove::transfer)
-                        .argument("NAME", "the member that shall lead", Live.MEMBERS)
+                        .argument("NAME", "the member to become leader", Live.MEMBERS)
                         .example("pdctl member leader transfer pd2"));
     }
 
@@ -40,14 +40,14 @@ final class LeaderMove {
         return waiting(
                 Node.command(
                                 "resign",
-                                "Makes the leader step down and waits for another one.",
+                                "Makes the leader step down and waits for a new one.",
                                 LeaderMove::resign)
                         .example("pdctl member leader resign"));
     }
 
     private static Node waiting(Node node) {
-        return node.option("--wait", "DURATION", "how long to wait for it, default 30s")
-                .flag("--no-wait", "return when PD has taken the order");
+        return node.option("--wait", "DURATION", "how long to wait for the new leader, default 30s")
+                .flag("--no-wait", "return as soon as PD accepts the request");
     }
 
     private static void transfer(Invocation call) {
@@ -80,7 +80,7 @@ final class LeaderMove {
         Members before = members(client);
         client.post("make the leader resign", "/pd/api/v1/leader/resign", null);
         if (before.members().size() == 1) {
-            call.note(before.leader() + " is the only member, so the leadership stays there");
+            call.note(before.leader() + " is the only member, so it remains the leader");
             call.success(Map.of("leader", before.leader()));
             return;
         }
@@ -96,13 +96,13 @@ final class LeaderMove {
         call.success(details);
     }
 
-    /** 0 for {@code --no-wait}. */
+    /** Returns how long to wait for the new leader, or 0 for {@code --no-wait}. */
     private static long waitNanos(Invocation call) {
         String text = call.option("--wait");
         if (call.flag("--no-wait")) {
             if (text != null) {
                 throw CtlException.usage(
-                        "--wait and --no-wait exclude each other", "give one of the two");
+                        "--wait cannot be combined with --no-wait", "pass only one of them");
             }
             return 0;
         }
@@ -114,8 +114,9 @@ final class LeaderMove {
     }
 
     /**
-     * Looks at the cluster until the wanted member leads, or until any but the unwanted one does.
-     * Failing looks are part of a change of leaders and only count when time has run out.
+     * Polls until {@code wanted} is the leader or, if that is empty, until any member other than
+     * {@code unwanted} is. Requests may fail during a leader change, so an error is only reported
+     * on timeout.
      */
     private static String awaitLeader(
             PdClient client, String deed, String wanted, String unwanted, long waitNanos) {
@@ -145,13 +146,13 @@ final class LeaderMove {
                         : seen.isEmpty() ? "there is no leader" : "the leader is " + seen;
         throw new CtlException(
                 ExitCode.UNKNOWN_OUTCOME,
-                "PD took the order, but "
+                "PD accepted the request, but "
                         + deed
-                        + " was not seen to happen within "
+                        + " did not complete within "
                         + Durations.format(waitNanos)
                         + ": "
                         + state,
-                "it may still happen: look with 'pdctl member', or wait longer with --wait");
+                "it may still complete; check with 'pdctl member', or raise --wait");
     }
 
     private static void warnOfPriority(Invocation call, Members members, String leader) {
@@ -172,7 +173,7 @@ final class LeaderMove {
         }
     }
 
-    /** No member has this name; asks for those that exist. */
+    /** Returns the error for an unknown member name, after fetching the valid names. */
     static CtlException unknownMember(Invocation call, String name) {
         return unknownMember(name, members(call.client()));
     }
@@ -187,6 +188,8 @@ final class LeaderMove {
                         + name
                         + "'; the members are "
                         + String.join(", ", names),
-                nearest.isEmpty() ? "'pdctl member' shows them" : "did you mean " + nearest + "?");
+                nearest.isEmpty()
+                        ? "'pdctl member' lists the members"
+                        : "did you mean " + nearest + "?");
     }
 }

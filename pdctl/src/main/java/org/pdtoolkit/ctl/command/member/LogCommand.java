@@ -10,17 +10,17 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 
-/** {@code log}: how much the members write to their logs. */
+/** {@code log}: sets the log level of a member. */
 public final class LogCommand {
     private static final List<String> LEVELS = List.of("debug", "info", "warn", "error", "fatal");
 
     private LogCommand() {}
 
     public static Node node() {
-        return Node.command("log", "Sets how much PD writes to its log.", LogCommand::run)
+        return Node.command("log", "Sets the log level of a member.", LogCommand::run)
                 .argument("LEVEL", "debug, info, warn, error or fatal", LEVELS)
-                .optional("ADDRESS", "a member; none: the leader", List.of())
-                .about("It holds until the member starts anew.")
+                .optional("ADDRESS", "the member's client URL; default: the leader", List.of())
+                .about("The level lasts until the member restarts.")
                 .example("pdctl log debug", "pdctl log info http://127.0.0.1:2379");
     }
 

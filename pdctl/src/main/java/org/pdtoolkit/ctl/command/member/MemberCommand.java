@@ -10,15 +10,15 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 
-/** {@code member}: who belongs to the cluster, who leads, who should. */
+/** {@code member}: lists the members and manages the leadership. */
 public final class MemberCommand {
     private MemberCommand() {}
 
     public static Node node() {
-        return Node.command("member", "Shows the members and who leads.", MemberCommand::show)
+        return Node.command("member", "Shows the members and the leader.", MemberCommand::show)
                 .example("pdctl member", "pdctl member -o table")
                 .with(
-                        Node.group("leader", "Shows or moves the leadership.")
+                        Node.group("leader", "Shows or transfers the leadership.")
                                 .with(showLeader())
                                 .with(LeaderMove.resignNode())
                                 .with(LeaderMove.transferNode()))
@@ -35,14 +35,14 @@ public final class MemberCommand {
     private static Node priority() {
         return Node.command(
                         "leader_priority",
-                        "Sets how much a member is preferred as leader.",
+                        "Sets a member's leader priority.",
                         MemberCommand::setPriority)
-                .argument("NAME", "a member", Live.MEMBERS)
-                .argument("N", "the priority; larger is preferred, 0 is the default")
+                .argument("NAME", "the member name", Live.MEMBERS)
+                .argument("N", "the priority; higher is preferred, default 0")
                 .dashedArguments()
                 .about(
-                        "PD moves the leadership to a member with a higher priority within about a"
-                                + " minute; among equals it stays where it is.")
+                        "PD transfers the leadership to a member with a higher priority"
+                                + " within about a minute. Equal priorities cause no transfer.")
                 .example("pdctl member leader_priority pd1 10");
     }
 
@@ -67,7 +67,9 @@ public final class MemberCommand {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderMove.unknownMember(call, name) : e;
         }
         if (priority.stripTrailingZeros().scale() > 0) {
-            call.note("PD keeps whole numbers: the priority is now " + priority.toBigInteger());
+            call.note(
+                    "PD truncates the priority to an integer; it is now "
+                            + priority.toBigInteger());
         }
         call.success(Map.of("name", name, "leader_priority", priority.toBigInteger()));
     }
@@ -83,7 +85,9 @@ public final class MemberCommand {
             // Reported below with the text the user typed.
         }
         throw CtlException.usage(
-                "'" + text + "' is not a leader priority; expected a number, such as 10 or -1",
+                "'"
+                        + text
+                        + "' is not a valid leader priority; expected a number, such as 10 or -1",
                 "for example: pdctl member leader_priority pd1 10");
     }
 }

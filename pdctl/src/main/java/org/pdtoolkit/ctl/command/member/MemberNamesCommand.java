@@ -4,7 +4,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.Members;
 
-/** {@code __members}: the names of the members, one a line, for the completion code of shells. */
+/** {@code __members}: prints the member names, one per line, for the completion scripts. */
 public final class MemberNamesCommand {
     public static final String NAME = "__members";
 

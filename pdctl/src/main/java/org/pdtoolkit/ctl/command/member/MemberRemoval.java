@@ -12,9 +12,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 
 /**
- * {@code member delete}: takes a member out of the cluster for ever. On a terminal it shows what is
- * about to happen and wants the name or id typed once more; a script is not asked, as pd-ctl never
- * asks.
+ * {@code member delete}: permanently removes a member. On a terminal, the user must confirm by
+ * typing the name or id. Scripts are not prompted, because pd-ctl does not prompt.
  */
 final class MemberRemoval {
     private static final String EXAMPLE = "pdctl member delete id 17812345678901234561";
@@ -22,32 +21,34 @@ final class MemberRemoval {
     private MemberRemoval() {}
 
     static Node node() {
-        return Node.group("delete", "Removes a member from the cluster for ever.")
+        return Node.group("delete", "Permanently removes a member from the cluster.")
                 .with(
                         asking(
                                 Node.command(
                                                 "name",
-                                                "Removes the member of that name.",
+                                                "Removes a member by name.",
                                                 MemberRemoval::named)
-                                        .argument("NAME", "a member", Live.MEMBERS)
+                                        .argument("NAME", "the member name", Live.MEMBERS)
                                         .example("pdctl member delete name pd3")))
                 .with(
                         asking(
                                 Node.command(
                                                 "id",
-                                                "Removes the member of that id, also one that never"
-                                                        + " started.",
+                                                "Removes a member by id, even if it never started.",
                                                 MemberRemoval::numbered)
-                                        .argument("ID", "decimal, or hexadecimal behind 0x")
+                                        .argument(
+                                                "ID",
+                                                "the member id, in decimal or as 0x and hex digits")
                                         .example(EXAMPLE)));
     }
 
     private static Node asking(Node node) {
         return Confirmation.flag(node)
                 .about(
-                        "Its process ends, and its data is of no use any more: to bring it back,"
-                                + " empty its data directory and let it join as a new member.",
-                        "PD refuses a removal that could leave the others without a quorum.");
+                        "The member's process exits and its data becomes unusable. To"
+                                + " add it again, empty its data directory and join it as a new"
+                                + " member.",
+                        "PD rejects a removal that could leave the cluster without a quorum.");
     }
 
     private static void named(Invocation call) {
@@ -86,7 +87,7 @@ final class MemberRemoval {
                                             new CtlException(
                                                     ExitCode.NOT_FOUND,
                                                     "there is no member with the id " + typed,
-                                                    "'pdctl member' shows them"));
+                                                    "'pdctl member' lists the members"));
             confirm(call, members, member, typed);
         }
         call.client().delete("delete member " + id, "/pd/api/v1/members/id/" + id);
@@ -104,11 +105,11 @@ final class MemberRemoval {
                 call,
                 who
                         + (who.equals(members.leader()) ? ", the leader," : "")
-                        + " will leave the cluster for ever; "
+                        + " will be removed permanently; "
                         + (members.members().size() - 1)
                         + " of "
                         + members.members().size()
-                        + " members stay",
+                        + " members will remain",
                 expected);
     }
 }

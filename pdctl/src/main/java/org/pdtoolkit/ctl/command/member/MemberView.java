@@ -8,7 +8,7 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** The member list: pd-ctl's body, or one row a member. */
+/** The member list, as pd-ctl's JSON or as a table with one row per member. */
 record MemberView(String body) implements View {
     @Override
     public String raw() {
@@ -49,12 +49,12 @@ record MemberView(String body) implements View {
         boolean leads = !name.isEmpty() && name.equals(list.leader());
         boolean leadsRaft = !name.isEmpty() && name.equals(list.etcdLeader());
         if (leads == leadsRaft) {
-            return leads ? "leader" : "member";
+            return leads ? "leader" : "follower";
         }
         return leads ? "PD leader" : "Raft leader";
     }
 
-    /** etcd's tools write member ids in hex, PD's in decimal; the table speaks etcd's way. */
+    /** Formats a member id in hex, as etcd's tools do. PD's API uses decimal. */
     private static String hex(String id) {
         try {
             return Long.toHexString(Long.parseUnsignedLong(id));

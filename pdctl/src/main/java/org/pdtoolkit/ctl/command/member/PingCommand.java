@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Node;
@@ -11,36 +10,30 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code ping}: how long the member asked takes to answer. */
+/** {@code ping}: measures the response time of a member. */
 public final class PingCommand {
     private static final String COUNT = "--count";
     private static final int COUNT_MAX = 1_000_000;
 
-    // The first requests load and compile code, which would be most of what is measured.
-    private static final int WARM_UP_REQUESTS = 40;
-    private static final long WARM_UP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long PAUSE_MILLIS = 1_000;
 
     private PingCommand() {}
 
     public static Node node() {
-        return Node.command("ping", "Shows how long a PD takes to answer.", PingCommand::run)
-                .option(COUNT, "N", "measure so often, once a second")
+        return Node.command("ping", "Measures the response time of a PD member.", PingCommand::run)
+                .option(COUNT, "N", "number of pings, one per second")
                 .about(
-                        "It asks the first address that answers, not the leader. What is measured"
-                                + " is one request, connecting included, after some that are not.")
+                        "Pings the first address that responds, which need not be the"
+                                + " leader. Each time includes connecting. One unmeasured warm-up"
+                                + " request is sent first.")
                 .example("pdctl ping", "pdctl ping --count 10");
     }
 
     private static void run(Invocation call) {
         int count = count(call.option(COUNT));
         PdClient client = call.client();
-        long start = System.nanoTime();
-        for (int i = 0;
-                i < WARM_UP_REQUESTS && System.nanoTime() - start < WARM_UP_NANOS_MAX;
-                i++) {
-            ping(client);
-        }
+        // The first request loads classes, which would dominate the measured time.
+        ping(client);
         for (int i = 0; i < count; i++) {
             if (i > 0) {
                 client.pause(PAUSE_MILLIS);
@@ -63,7 +56,7 @@ public final class PingCommand {
             return Integer.parseInt(text);
         }
         throw CtlException.usage(
-                "'" + text + "' is no number of pings; expected 1 to " + COUNT_MAX,
+                "'" + text + "' is not a valid --count; expected 1 to " + COUNT_MAX,
                 "for example: pdctl ping --count 10");
     }
 

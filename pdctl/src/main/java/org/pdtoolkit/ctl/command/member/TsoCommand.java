@@ -15,9 +15,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/**
- * {@code tso TS}: takes a timestamp apart, without asking anybody. Below it is who gives them out.
- */
+/** {@code tso TS}: decodes a timestamp locally. Also the parent of {@code tso allocators}. */
 public final class TsoCommand {
     private static final String ZONE = "--zone";
     private static final List<String> ZONES =
@@ -30,13 +28,17 @@ public final class TsoCommand {
     private TsoCommand() {}
 
     public static Node node() {
-        return Node.command("tso", "Shows the time inside a timestamp.", TsoCommand::run)
-                .optional("TS", "a timestamp of PD, decimal or behind 0x", List.of())
-                .option(ZONE, "ZONE", "where to show the time: Asia/Tokyo, +09:00", ZONES)
+        return Node.command(
+                        "tso",
+                        "Decodes a TSO into its physical and logical parts.",
+                        TsoCommand::run)
+                .optional("TS", "a TSO, in decimal or as 0x and hex digits", List.of())
+                .option(ZONE, "ZONE", "the time zone, such as Asia/Tokyo or +09:00", ZONES)
                 .dashedArguments()
                 .about(
-                        "The upper 46 bits are milliseconds since 1970, the lower 18 a counter."
-                                + " The time is that of the local zone (TZ) or of --zone.")
+                        "The upper 46 bits are milliseconds since 1970 and the lower 18"
+                                + " bits are a logical counter. The time is shown in the local"
+                                + " zone (TZ) unless --zone is given.")
                 .example(EXAMPLE, "pdctl tso --zone Asia/Tokyo 435994838032056321")
                 .with(AllocatorCommand.node());
     }
@@ -50,7 +52,7 @@ public final class TsoCommand {
         long ts;
         try {
             if (text.startsWith("+")) {
-                throw new NumberFormatException("a sign");
+                throw new NumberFormatException("a sign is not allowed");
             }
             boolean hex = text.startsWith("0x");
             ts = hex ? Long.parseUnsignedLong(text.substring(2), 16) : Long.parseUnsignedLong(text);
@@ -58,7 +60,7 @@ public final class TsoCommand {
             throw CtlException.usage(
                     "'"
                             + text
-                            + "' is not a timestamp; expected a decimal number from 0 to"
+                            + "' is not a valid timestamp; expected a decimal number from 0 to"
                             + " 18446744073709551615",
                     "for example: " + EXAMPLE);
         }
@@ -70,11 +72,11 @@ public final class TsoCommand {
             return name == null ? ZoneId.systemDefault() : ZoneId.of(name);
         } catch (DateTimeException e) {
             throw CtlException.usage(
-                    "'" + name + "' is not a time zone", "for example: --zone Asia/Tokyo");
+                    "'" + name + "' is not a known time zone", "for example: --zone Asia/Tokyo");
         }
     }
 
-    /** A timestamp and the zone to show it in. */
+    /** A decoded timestamp and the time zone to show it in. */
     record TsoView(long ts, ZoneId zone) implements View {
         private long physicalMillis() {
             return ts >>> LOGICAL_BITS;
@@ -100,7 +102,7 @@ public final class TsoCommand {
             return tree;
         }
 
-        /** As Go prints a time: {@code 2022-09-14 20:45:16.467 +0000 UTC}. */
+        /** Formats the time like Go: {@code 2022-09-14 20:45:16.467 +0000 UTC}. */
         private String goTime() {
             ZonedDateTime time = Instant.ofEpochMilli(physicalMillis()).atZone(zone);
             StringBuilder text = new StringBuilder(40);
@@ -125,7 +127,7 @@ public final class TsoCommand {
         }
 
         private static String zoneName(ZonedDateTime time) {
-            // The names of other zones come from the locale data, which takes long to load.
+            // Handle UTC directly, because other zone names need locale data that is slow to load.
             if (time.getOffset().getTotalSeconds() == 0 && isUtc(time.getZone().getId())) {
                 return "UTC";
             }

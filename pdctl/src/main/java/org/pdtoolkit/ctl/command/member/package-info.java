@@ -1,2 +1,2 @@
-/** Commands for members, their health and logs, the leader and the timestamp allocators. */
+/** Commands for members, health, log levels, the leader and TSO allocators. */
 package org.pdtoolkit.ctl.command.member;

@@ -19,13 +19,13 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code hot}: where the load is, and where it was. */
+/** {@code hot}: shows current and past hotspots. */
 public final class HotCommand {
     private static final String HOT = "/pd/api/v1/hotspot/";
-    private static final String GET = "get the hot spots";
+    private static final String GET = "get the hotspots";
     private static final String HISTORY = "pdctl hot history 1629294000000 1631980800000";
 
-    /** What the history can be asked for, and what PD calls it. */
+    /** Maps each history filter on the command line to its field in PD's request. */
     private static final Map<String, String> FILTERS =
             new TreeMap<>(
                     Map.of(
@@ -41,42 +41,43 @@ public final class HotCommand {
     private HotCommand() {}
 
     public static Node node() {
-        return Node.group("hot", "Shows where the load is.")
+        return Node.group("hot", "Shows hot regions and store load.")
                 .with(
-                        regions("write", "Shows the regions that are written most, by store.")
+                        regions("write", "Shows the hot write regions.")
                                 .example("pdctl hot write", "pdctl hot write 1 2"))
-                .with(
-                        regions("read", "Shows the regions that are read most, by store.")
-                                .example("pdctl hot read"))
+                .with(regions("read", "Shows the hot read regions.").example("pdctl hot read"))
                 .with(
                         Node.command(
                                         "store",
-                                        "Shows how much each store reads and writes.",
+                                        "Shows the read and write rates of each store.",
                                         HotCommand::stores)
                                 .example("pdctl hot store"))
                 .with(
                         Node.command(
                                         "buckets",
-                                        "Shows the load within regions.",
+                                        "Shows the hot buckets within regions.",
                                         call -> Pages.show(call, GET, buckets(call)))
                                 .words("REGION...", "only these regions")
                                 .example("pdctl hot buckets 2"))
                 .with(
-                        Node.command("history", "Shows what was hot.", HotCommand::history)
-                                .argument("START", "milliseconds since 1970")
-                                .argument("END", "the same")
-                                .words("[KEY VALUE]...", "only what fits")
+                        Node.command(
+                                        "history",
+                                        "Shows the hot region history.",
+                                        HotCommand::history)
+                                .argument("START", "start time in milliseconds since 1970")
+                                .argument("END", "end time in milliseconds since 1970")
+                                .words("[KEY VALUE]...", "filters")
                                 .about(
-                                        "KEY is hot_region_type (read or write), region_id,"
-                                                + " store_id, peer_id (several with commas"
-                                                + " between), is_leader or is_learner.",
-                                        "Each member remembers what it saw as leader, so all"
-                                                + " addresses of -u are asked.")
+                                        "KEY is hot_region_type (read or write),"
+                                                + " region_id, store_id, peer_id (ids may be"
+                                                + " comma-separated), is_leader or is_learner.",
+                                        "Each member stores the history from its time as"
+                                                + " leader, so all addresses in -u are queried.")
                                 .example(HISTORY, HISTORY + " hot_region_type read store_id 1,2"));
     }
 
     private static void stores(Invocation call) {
-        Pages.show(call, "get the load", HOT + "stores", LoadTables::storesInside);
+        Pages.show(call, "get the store load", HOT + "stores", LoadTables::storesInside);
     }
 
     private static Node regions(String name, String summary) {
@@ -96,7 +97,7 @@ public final class HotCommand {
         return only(call, "buckets", "region_id", "region id");
     }
 
-    /** A page with only what the arguments name. */
+    /** Returns the endpoint path with the arguments as query filters. */
     private static String only(Invocation call, String page, String field, String what) {
         StringBuilder path = new StringBuilder(HOT).append(page);
         char separator = '?';
@@ -121,14 +122,21 @@ public final class HotCommand {
             if (field == null || i + 1 == words.size()) {
                 throw CtlException.usage(
                         field == null
-                                ? "'" + words.get(i) + "' is none of " + FILTERS.keySet()
+                                ? "'"
+                                        + words.get(i)
+                                        + "' is not a valid filter; expected one of "
+                                        + FILTERS.keySet()
                                 : "the value of " + words.get(i) + " is missing",
                         "for example: " + HISTORY + " region_id 2");
             }
             query.put(field, filter(field, words.get(i + 1)));
         }
         Request request =
-                new Request("get the history", "GET", HOT + "regions/history", Json.compact(query));
+                new Request(
+                        "get the hot region history",
+                        "GET",
+                        HOT + "regions/history",
+                        Json.compact(query));
         List<Object> all = new ArrayList<>();
         for (Endpoint endpoint : call.settings().endpoints()) {
             String body = OneMember.client(call, endpoint).call(request).body();

@@ -9,17 +9,25 @@ import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code key KEY}: the forms of a key, without asking anybody. */
+/** {@code key KEY}: converts a key between formats locally. */
 public final class KeyCommand {
     private KeyCommand() {}
 
     public static Node node() {
-        return Node.command("key", "Shows a key in all its forms.", KeyCommand::run)
-                .argument("KEY", "in hex, or as text, with backslashes or as a table's key")
-                .option("--format", "FORMAT", "how it is typed, if not as it looks", Keys.FORMATS)
+        return Node.command(
+                        "key",
+                        "Converts a key to hex, escaped and table notation.",
+                        KeyCommand::run)
+                .argument("KEY", "a key in hex, raw, escaped or table notation")
+                .option(
+                        "--format",
+                        "FORMAT",
+                        "the format of KEY; detected by default",
+                        Keys.FORMATS)
                 .about(
-                        "A table's key is t45 for the table, t45_r7 for row 7, t45_i2('a',5) for"
-                                + " an entry of index 2; x3/ in front names the keyspace.")
+                        "In table notation, t45 is table 45, t45_r7 is its row 7, and"
+                                + " t45_i2('a',5) is an entry of its index 2. The prefix x3/"
+                                + " selects keyspace 3.")
                 .example("pdctl key t45_r7", "pdctl key 7480000000000000FF2D00000000000000F8");
     }
 

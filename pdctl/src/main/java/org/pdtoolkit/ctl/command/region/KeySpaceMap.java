@@ -13,8 +13,7 @@ import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * The regions from the first to the last key as a page of cells, each as light as what is in it is
- * large or busy.
+ * Draws the regions in key order as a grid of cells. A brighter cell has larger or hotter regions.
  *
  * @param by {@code size} or {@code heat}
  */
@@ -23,8 +22,8 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
 
     private static final int AROUND_LINES = 4;
     private static final int CELL_COLUMNS_MAX = 8;
-    // Less than this is never shown as much: a MiB in a minute, and the size at which regions
-    // split.
+    // The minimum top of the colour scale, so that an idle cluster does not look hot: 1 MiB a
+    // minute for heat, and the region split size for size.
     private static final double WARM = 1 << 20;
     private static final double FULL = 96 << 20;
 
@@ -59,10 +58,10 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
         double most = Math.max(byHeat() ? WARM : FULL, Arrays.stream(amounts).max().orElse(0));
         Ramp ramp = new Ramp(paint);
         StringBuilder text = new StringBuilder();
-        String what = byHeat() ? "written and read, busiest region" : "mean size of a region";
+        String what = byHeat() ? "read and written by the hottest region" : "mean region size";
         long inCell = Math.round((double) regions.size() / Math.max(1, slices.size()));
-        text.append(Slices.total(regions)).append("; a cell is ");
-        text.append(inCell > 1 ? inCell + " regions" : "a region").append('\n');
+        text.append(Slices.total(regions)).append("; each cell is ");
+        text.append(inCell > 1 ? inCell + " regions" : "one region").append('\n');
         for (int from = 0; from < amounts.length; from += inLine) {
             int until = Math.min(amounts.length, from + inLine);
             double[] levels = new double[until - from];
@@ -76,14 +75,20 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
         return text.append(legend).append('\n').toString();
     }
 
-    /** The busiest region counts, however many quiet ones are in the same cell. */
+    /**
+     * Returns a cell's value: the maximum flow for heat, so that cold regions do not hide a hot
+     * one, or the mean size.
+     */
     private double amount(List<RegionFacts> slice) {
         return byHeat()
                 ? slice.stream().mapToLong(RegionFacts::flowBytes).max().orElse(0)
                 : slice.stream().mapToLong(RegionFacts::sizeMib).average().orElse(0) * (1 << 20);
     }
 
-    /** Heat spans several powers of ten; its root keeps the lukewarm apart from the cold. */
+    /**
+     * Returns the brightness. Heat spans orders of magnitude, so the square root is used to keep
+     * warm cells visible.
+     */
     private double level(double amount, double most) {
         double share = most == 0 ? 0 : amount / most;
         return byHeat() ? Math.sqrt(share) : share;

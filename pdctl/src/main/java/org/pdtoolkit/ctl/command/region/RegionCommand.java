@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.Keys;
 
-/** {@code region}: which keys lie where, and how they are. */
+/** {@code region}: looks up and lists regions. */
 public final class RegionCommand {
     private static final String REGION = "/pd/api/v1/region/";
     static final String REGIONS = "/pd/api/v1/regions";
@@ -39,11 +39,8 @@ public final class RegionCommand {
 
     public static Node node() {
         Node node =
-                here(Node.command(
-                                "region",
-                                "Shows the regions, or one of them.",
-                                RegionCommand::show))
-                        .optional("ID", "a region; none: all", List.of())
+                here(Node.command("region", "Shows one region, or all.", RegionCommand::show))
+                        .optional("ID", "the region id; default: all regions", List.of())
                         .example(EXAMPLE, "pdctl region -o table")
                         .with(key())
                         .with(keys())
@@ -57,9 +54,9 @@ public final class RegionCommand {
                         .with(
                                 here(Node.command(
                                                 "sibling",
-                                                "Shows the regions before and after one.",
+                                                "Shows the regions adjacent to a region.",
                                                 RegionCommand::sibling))
-                                        .argument("ID", "a region")
+                                        .argument("ID", "the region id")
                                         .example("pdctl region sibling 2"))
                         .with(store())
                         .with(RegionsOfKeyspace.node())
@@ -68,21 +65,22 @@ public final class RegionCommand {
                         .with(
                                 here(Node.command(
                                                 "range-holes",
-                                                "Lists the keys that no region holds.",
+                                                "Lists the key ranges that no region covers.",
                                                 call -> plain(call, REGIONS + "/range-holes")))
                                         .example("pdctl region range-holes"));
-        flowTop(node, "topread", "Lists the regions that are read most.", "read");
-        flowTop(node, "topwrite", "Lists the regions that are written most.", "write");
-        top(node, "topconfver", "Lists the regions whose peers changed most often.", "confver");
-        top(node, "topversion", "Lists the regions that split and merged most often.", "version");
+        flowTop(node, "topread", "Lists the regions with the most reads.", "read");
+        flowTop(node, "topwrite", "Lists the regions with the most writes.", "write");
+        top(node, "topconfver", "Lists the regions with the highest conf_ver.", "confver");
+        top(node, "topversion", "Lists the regions with the highest epoch version.", "version");
         top(node, "topsize", "Lists the largest regions.", "size");
-        top(node, "topkeys", "Lists the regions with most keys.", "keys");
-        top(node, "topcpu", "Lists the regions that cost most CPU.", "cpu");
+        top(node, "topkeys", "Lists the regions with the most keys.", "keys");
+        top(node, "topcpu", "Lists the regions with the highest CPU usage.", "cpu");
         return node;
     }
 
     static Node here(Node node) {
-        return node.flag("--no-forward", "the member asked answers itself, also as a follower");
+        return node.flag(
+                "--no-forward", "let a follower respond instead of forwarding to the leader");
     }
 
     static Answer get(Invocation call, String path) {
@@ -109,8 +107,7 @@ public final class RegionCommand {
     }
 
     private static Node format(Node node) {
-        return node.option(
-                "--format", "FORMAT", "how keys are typed: hex (default), raw, encode, table");
+        return node.option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
     }
 
     private static Node key() {
@@ -118,9 +115,9 @@ public final class RegionCommand {
                         here(
                                 Node.command(
                                         "key",
-                                        "Shows the region that holds a key.",
+                                        "Shows the region that contains a key.",
                                         RegionCommand::byKey)))
-                .argument("KEY", "a key, as PD shows it")
+                .argument("KEY", "the key, in hex unless --format is given")
                 .example(
                         "pdctl region key 7480000000000000FF2D",
                         "pdctl region key --format raw k05");
@@ -136,11 +133,11 @@ public final class RegionCommand {
                         here(
                                 Node.command(
                                         "keys",
-                                        "Lists the regions from a key on.",
+                                        "Lists the regions in a key range.",
                                         RegionCommand::byKeys)))
-                .argument("START", "a key")
-                .optional("END", "a key; the regions before it", List.of())
-                .optional("LIMIT", "at most so many; 16 is the default", List.of())
+                .argument("START", "the start key")
+                .optional("END", "the end key (exclusive)", List.of())
+                .optional("LIMIT", "maximum number of regions, default 16", List.of())
                 .example("pdctl region keys --format raw a k 10");
     }
 
@@ -163,13 +160,15 @@ public final class RegionCommand {
     static String limit(String text) {
         if (!text.matches("\\d{1,9}")) {
             throw CtlException.usage(
-                    "'" + text + "' is not a limit; expected a number",
+                    "'" + text + "' is not a valid limit; expected a non-negative integer",
                     "for example: pdctl region topsize 10");
         }
         return text;
     }
 
-    /** Pages as they come, so that a large cluster shows something at once. */
+    /**
+     * Prints each page of regions as it arrives, so that output starts at once on a large cluster.
+     */
     private static void scan(Invocation call) {
         String from = "";
         do {
@@ -188,8 +187,8 @@ public final class RegionCommand {
     private static Node check() {
         return here(Node.command(
                         "check", "Lists the regions with a problem.", RegionCommand::checked))
-                .argument("PROBLEM", "what is wrong, or a histogram", CHECKS)
-                .optional("BOUND", "width of a histogram's steps, in MiB or keys", List.of())
+                .argument("PROBLEM", "a check such as miss-peer, or hist-size or hist-keys", CHECKS)
+                .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())
                 .example("pdctl region check miss-peer", "pdctl region check hist-size 10");
     }
 
@@ -197,7 +196,7 @@ public final class RegionCommand {
         String problem = call.argument(0);
         if (!CHECKS.contains(problem)) {
             throw CtlException.usage(
-                    "'" + problem + "' is not a check; expected " + String.join(", ", CHECKS),
+                    "'" + problem + "' is not a valid check; expected " + String.join(", ", CHECKS),
                     "for example: pdctl region check miss-peer");
         }
         String path = REGIONS + "/check/" + problem;
@@ -219,8 +218,8 @@ public final class RegionCommand {
                         "store",
                         "Lists the regions with a peer on a store.",
                         RegionCommand::onStore))
-                .argument("ID", "a store", Live.STORES)
-                .option("--type", "TYPE", "what the peer is: all, leader, learner, pending")
+                .argument("ID", "the store id", Live.STORES)
+                .option("--type", "TYPE", "peer type: all, leader, learner or pending")
                 .example("pdctl region store 1 --type leader");
     }
 
@@ -228,7 +227,7 @@ public final class RegionCommand {
         String type = call.option("--type") == null ? "all" : call.option("--type");
         if (!PARTS.contains(type)) {
             throw CtlException.usage(
-                    "'" + type + "' is not a type; expected all, leader, learner or pending",
+                    "'" + type + "' is not a valid type; expected all, leader, learner or pending",
                     "for example: pdctl region store 1 --type leader");
         }
         String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
@@ -244,7 +243,7 @@ public final class RegionCommand {
                                         regions(
                                                 call,
                                                 limited(REGIONS + "/" + route, call.arguments()))))
-                        .optional("LIMIT", "so many; 16 is the default", List.of())
+                        .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " 10"));
     }
 
@@ -270,7 +269,7 @@ public final class RegionCommand {
                                     regions(call, limited(REGIONS + "/" + route + by, rest));
                                 }))
                         .optional("BY", "byte (default) or query", FLOWS)
-                        .optional("LIMIT", "so many; 16 is the default", List.of())
+                        .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " query 10"));
     }
 }

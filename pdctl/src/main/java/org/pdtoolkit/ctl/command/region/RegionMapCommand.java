@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.RegionFacts;
 
-/** {@code region map}: the key space as a picture. */
+/** {@code region map}: draws a heat map of the key space. */
 final class RegionMapCommand {
     private static final String BY = "--by";
     private static final List<String> SUBJECTS = List.of("store", "size", "heat");
@@ -14,13 +14,13 @@ final class RegionMapCommand {
     private RegionMapCommand() {}
 
     static Node node() {
-        return Node.command("map", "Draws the key space as a picture.", RegionMapCommand::run)
-                .option(BY, "WHAT", "store, size or heat (store)", SUBJECTS)
+        return Node.command("map", "Draws a heat map of the key space.", RegionMapCommand::run)
+                .option(BY, "WHAT", "store (default), size or heat", SUBJECTS)
                 .about(
-                        "By store: a line for each store; a column is a slice of the key space, and"
-                                + " the lighter it is the more of its leaders are there. By size or"
-                                + " heat: the regions from the first to the last key, line by line;"
-                                + " the lighter the larger, or the more is written and read.")
+                        "By store: each row is a store and each column a slice of the"
+                                + " key space; brighter means that the store has more of the"
+                                + " slice's leaders. By size or heat: the regions are drawn in key"
+                                + " order; brighter means larger, or more reads and writes.")
                 .example("pdctl region map", "pdctl region map --by heat");
     }
 
@@ -28,7 +28,7 @@ final class RegionMapCommand {
         String by = call.option(BY) == null ? SUBJECTS.get(0) : call.option(BY);
         if (!SUBJECTS.contains(by)) {
             throw CtlException.usage(
-                    "'" + by + "' cannot be drawn; expected store, size or heat",
+                    "'" + by + "' is not a valid --by; expected store, size or heat",
                     "for example: pdctl region map --by heat");
         }
         List<RegionFacts> regions = RegionFacts.readAll(call.client());

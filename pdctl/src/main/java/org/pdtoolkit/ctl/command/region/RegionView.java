@@ -8,12 +8,14 @@ import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** Regions in a table, one row a region. */
+/** Shows regions as a table with one row per region. */
 final class RegionView {
     private RegionView() {}
 
     /**
-     * @param body one region or a list, as PD sends it
+     * Creates the view.
+     *
+     * @param body PD's response, which is one region or a list of regions
      */
     static View of(String body) {
         return new Tabled(body + "\n", RegionView::columns);
@@ -34,7 +36,7 @@ final class RegionView {
                             Json.text(region, "approximate_size") + " MiB",
                             Json.text(epoch, "version") + "." + Json.text(epoch, "conf_ver")));
         }
-        return new Table(List.of("ID", "FROM", "UNTIL", "STORES", "SIZE", "EPOCH"), rows);
+        return new Table(List.of("ID", "START", "END", "STORES (*=LEADER)", "SIZE", "EPOCH"), rows);
     }
 
     private static String key(Object region, String name, String none) {
@@ -42,7 +44,10 @@ final class RegionView {
         return text.isEmpty() ? none : KeyLabel.of(text);
     }
 
-    /** Stores of the peers: the leader's with a star, others marked by what is wrong with them. */
+    /**
+     * Lists the stores of the peers. The leader has a star; learner, down and pending peers are
+     * labelled.
+     */
     private static String peers(Object region) {
         String leader = Json.text(Json.field(region, "leader"), "id");
         List<String> down = new ArrayList<>();

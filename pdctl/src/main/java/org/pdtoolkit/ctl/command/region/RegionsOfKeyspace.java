@@ -9,7 +9,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
 
-/** {@code region keyspace id}: the regions with a keyspace's keys, or with those of one table. */
+/** {@code region keyspace id}: lists the regions of a keyspace, or of one table in it. */
 final class RegionsOfKeyspace {
     private static final String EXAMPLE = "pdctl region keyspace id 1 table-id 45";
 
@@ -22,8 +22,10 @@ final class RegionsOfKeyspace {
                                         "id",
                                         "Lists the regions of a keyspace.",
                                         RegionsOfKeyspace::run))
-                        .argument("ID", "a keyspace")
-                        .words("[table-id TABLE] [LIMIT]", "only one table; so many at most")
+                        .argument("ID", "the keyspace id")
+                        .words(
+                                "[table-id TABLE] [LIMIT]",
+                                "only this table; maximum number of regions")
                         .example("pdctl region keyspace id 1 100", EXAMPLE);
         return Node.group("keyspace", "Lists the regions of a keyspace.").with(id);
     }
@@ -38,7 +40,9 @@ final class RegionsOfKeyspace {
         }
         if (!words.get(0).equals("table-id") || words.size() > 3) {
             throw CtlException.usage(
-                    "'" + String.join(" ", words) + "' is neither a limit nor a table",
+                    "'"
+                            + String.join(" ", words)
+                            + "' is not valid here; expected [table-id TABLE] [LIMIT]",
                     "for example: " + EXAMPLE);
         }
         long table = Long.parseLong(Ids.decimal(words.get(1), "table id", EXAMPLE));

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.RegionFacts;
 
-/** The key space in slices of neighbouring regions, about as many in each. */
+/** Divides the key space into slices that hold about equal numbers of adjacent regions. */
 final class Slices {
     static final int UNSEEN_COUNT = 100;
 
     private Slices() {}
 
-    /** At most {@code count} of them. */
+    /** Divides the regions into at most {@code count} slices. */
     static List<List<RegionFacts>> of(List<RegionFacts> regions, int count) {
         int slices = Math.min(count, regions.size());
         List<List<RegionFacts>> cut = new ArrayList<>();
@@ -26,7 +26,7 @@ final class Slices {
         return cut;
     }
 
-    /** For programs: what the picture shows, in a hundred slices. */
+    /** Returns the map's data for JSON output, in up to 100 slices. */
     static List<Map<String, Object>> tree(List<RegionFacts> regions) {
         List<Map<String, Object>> tree = new ArrayList<>();
         for (List<RegionFacts> slice : of(regions, UNSEEN_COUNT)) {
@@ -45,7 +45,7 @@ final class Slices {
         return tree;
     }
 
-    /** For example "302 regions, 19.0 GiB". */
+    /** Returns the region count and total size, such as "302 regions, 19.0 GiB". */
     static String total(List<RegionFacts> regions) {
         long mib = regions.stream().mapToLong(RegionFacts::sizeMib).sum();
         return String.format(java.util.Locale.ROOT, "%,d", regions.size())

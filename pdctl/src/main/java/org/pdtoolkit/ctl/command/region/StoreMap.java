@@ -13,7 +13,9 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
 
-/** A line for each store: which part of the leaders of each slice of the key space it has. */
+/**
+ * Draws one row per store, showing the store's share of the leaders in each slice of the key space.
+ */
 record StoreMap(List<RegionFacts> regions) implements View {
     private static final int AROUND_LINES = 5;
     private static final int LINES_MAX = 3;
@@ -47,7 +49,7 @@ record StoreMap(List<RegionFacts> regions) implements View {
         stores.sort(Comparator.naturalOrder());
         int lines = Math.max(1, screen.rows() - AROUND_LINES);
         if (stores.size() > lines) {
-            // The most loaded ones tell most.
+            // Not all stores fit, so show those with the most leaders.
             stores.sort(Comparator.comparing(led::get, Comparator.reverseOrder()));
         }
         List<Long> shown = stores.subList(0, Math.min(lines, stores.size()));
@@ -56,7 +58,7 @@ record StoreMap(List<RegionFacts> regions) implements View {
         List<List<RegionFacts>> slices = Slices.of(regions, room);
         Ramp ramp = new Ramp(paint);
         List<Map<Long, Double>> shares = slices.stream().map(StoreMap::shares).toList();
-        // Twice a fair share is the lightest at least, so that an even cluster looks calm.
+        // Scale to at least twice the fair share, so that a balanced cluster does not look hot.
         double most = Math.min(1, 2.0 / Math.max(1, stores.size()));
         for (Map<Long, Double> share : shares) {
             most = Math.max(most, share.values().stream().max(Double::compare).orElse(0.0));
@@ -64,7 +66,7 @@ record StoreMap(List<RegionFacts> regions) implements View {
         double full = most;
         int thick = Math.max(1, Math.min(LINES_MAX, lines / Math.max(1, shown.size())));
         StringBuilder text = new StringBuilder(Slices.total(regions));
-        text.append(", which store leads them\n");
+        text.append("; leaders by store\n");
         for (long store : shown) {
             double[] levels =
                     shares.stream().mapToDouble(s -> s.getOrDefault(store, -1.0) / full).toArray();
@@ -77,13 +79,16 @@ record StoreMap(List<RegionFacts> regions) implements View {
         }
         text.append(keys(slices, width, paint)).append('\n');
         text.append("0 ").append(ramp.scale()).append(' ').append(Math.round(full * 100));
-        text.append(" % of the leaders of a slice");
+        text.append("% of the leaders in a slice");
         int hidden = stores.size() - shown.size();
-        text.append(hidden > 0 ? "; " + hidden + " stores with fewer are left out" : "");
+        text.append(hidden > 0 ? "; " + hidden + " stores with fewer leaders not shown" : "");
         return text.append('\n').toString();
     }
 
-    /** The part of the leaders that each store has; a store without any peer is left out. */
+    /**
+     * Returns each store's share of the slice's leaders. Stores without a peer in the slice are
+     * absent.
+     */
     private static Map<Long, Double> shares(List<RegionFacts> slice) {
         Map<Long, Double> shares = new HashMap<>();
         for (RegionFacts region : slice) {
@@ -93,7 +98,7 @@ record StoreMap(List<RegionFacts> regions) implements View {
         return shares;
     }
 
-    /** Keys below the slices that they begin, as many as there is room for. */
+    /** Returns the axis labels: the start keys of as many slices as fit. */
     private static String keys(List<List<RegionFacts>> slices, int width, Paint paint) {
         StringBuilder line = new StringBuilder(" ".repeat(KeySpaceMap.LABEL_COLUMNS));
         int every = Math.max(1, (KeySpaceMap.LABEL_COLUMNS + width) / width);

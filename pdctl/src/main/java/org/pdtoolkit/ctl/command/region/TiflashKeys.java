@@ -17,13 +17,13 @@ import org.pdtoolkit.ctl.keys.OrderedBytes;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * {@code region invalid-tiflash-key}: regions that end within a row, where the handle has a ninth
- * byte. TiFlash cannot read such a border; merging the region with the next one removes it.
+ * {@code region invalid-tiflash-key}: finds regions whose end key is a row key with a ninth handle
+ * byte. TiFlash cannot read such a boundary; merging the region with the next one removes it.
  */
 final class TiflashKeys {
     private static final int LIMIT = 8_192;
 
-    /** Where the parts of a row's key begin: t, eight bytes of the table, _r, and the handle. */
+    /** The layout of a row key: "t", the 8-byte table id at this offset, "_r", then the handle. */
     private static final int TABLE = 1;
 
     private static final int MARK = 9;
@@ -35,10 +35,10 @@ final class TiflashKeys {
         return RegionCommand.here(
                         Node.command(
                                 "invalid-tiflash-key",
-                                "Finds regions whose end TiFlash cannot read.",
+                                "Finds regions whose end key TiFlash cannot read.",
                                 TiflashKeys::run))
-                .option("--limit", "N", "regions read at a time; " + LIMIT + " is the default")
-                .flag("--auto-fix", "merge each with the region behind it")
+                .option("--limit", "N", "regions per request; " + LIMIT + " is the default")
+                .flag("--auto-fix", "merge each such region with the next one")
                 .example("pdctl region invalid-tiflash-key");
     }
 
@@ -78,7 +78,9 @@ final class TiflashKeys {
         call.show(View.body(Json.pretty(shown)));
     }
 
-    /** The table whose row a region's end cuts; {@code null} for any other end. */
+    /**
+     * Returns the table id if the region's end key is invalid for TiFlash, otherwise {@code null}.
+     */
     private static Long table(Object region) {
         byte[] key = OrderedBytes.decode(HexFormat.of().parseHex(Json.text(region, "end_key")));
         boolean cut =

@@ -7,29 +7,30 @@ import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Tabled;
 import org.pdtoolkit.ctl.render.Table;
 
-/** {@code explain}: why PD does what it does, or nothing. */
+/** {@code explain}: shows the reasons for PD's scheduling decisions. */
 public final class ExplainCommand {
     private static final String EXPLAIN = "/pd/api/v1/explain/";
 
     private ExplainCommand() {}
 
     public static Node node() {
-        return Node.group("explain", "Says why a region or a store is moved, or is not.")
+        return Node.group("explain", "Explains why a region or store is or is not scheduled.")
                 .with(
                         Node.command(
                                         "region",
-                                        "What each checker makes of a region.",
+                                        "Shows each checker's decision for a region.",
                                         call -> explain(call, "region"))
-                                .argument("ID", "a region")
+                                .argument("ID", "the region id")
                                 .example("pdctl explain region 2"))
                 .with(
                         Node.command(
                                         "store",
-                                        "Why a store gives and takes leaders and peers, or not.",
+                                        "Shows whether leaders and peers can move to or"
+                                                + " from a store.",
                                         call -> explain(call, "store"))
-                                .argument("ID", "a store", Live.STORES)
+                                .argument("ID", "the store id", Live.STORES)
                                 .example("pdctl explain store 1"))
-                .about("Other PDs than this project's do not answer it.");
+                .about("Requires pd-node; pd-server does not support it.");
     }
 
     private static void explain(Invocation call, String what) {

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
-/** {@code operator}: what PD does to regions, and orders by hand. */
+/** {@code operator}: lists, adds and cancels operators. */
 public final class OperatorCommand {
     private static final String OPERATORS = "/pd/api/v1/operators";
     private static final List<String> KINDS = List.of("admin", "leader", "region", "waiting");
@@ -25,28 +25,34 @@ public final class OperatorCommand {
     private OperatorCommand() {}
 
     public static Node node() {
-        return Node.group("operator", "Shows and gives orders to regions.")
+        return Node.group("operator", "Lists, adds and cancels operators.")
                 .with(
-                        Node.command("show", "Lists the operators that run.", OperatorCommand::show)
-                                .optional("KIND", "only of this kind", KINDS)
+                        Node.command("show", "Lists the running operators.", OperatorCommand::show)
+                                .optional("KIND", "only operators of this kind", KINDS)
                                 .example("pdctl operator show"))
                 .with(
                         Node.command(
                                         "check",
-                                        "Shows the last operator of a region.",
+                                        "Shows the latest operator of a region.",
                                         OperatorCommand::check)
-                                .optional("REGION", "a region; none: all that run", List.of())
+                                .optional(
+                                        "REGION",
+                                        "the region id; default: all running operators",
+                                        List.of())
                                 .example("pdctl operator check 2"))
                 .with(
-                        Node.command("remove", "Cancels an operator.", OperatorCommand::remove)
-                                .argument("REGION", "its region")
+                        Node.command(
+                                        "remove",
+                                        "Cancels the operator of a region.",
+                                        OperatorCommand::remove)
+                                .argument("REGION", "the region id")
                                 .example("pdctl operator remove 2"))
                 .with(
                         Node.command(
                                         "history",
-                                        "Lists the operators of the last ten minutes.",
+                                        "Lists the operators that ended in the last ten minutes.",
                                         OperatorCommand::history)
-                                .optional("SINCE", "unix time in seconds", List.of())
+                                .optional("SINCE", "start time in seconds since 1970", List.of())
                                 .example("pdctl operator history"))
                 .with(add());
     }
@@ -54,9 +60,13 @@ public final class OperatorCommand {
     private static void show(Invocation call) {
         List<String> words = call.arguments();
         if (!words.isEmpty() && !KINDS.contains(words.get(0))) {
-            // PD would answer with nothing, as if none ran.
+            // For an unknown kind PD returns an empty list, which would look as if no operator were
+            // running.
             throw CtlException.usage(
-                    "'" + words.get(0) + "' is not a kind; expected " + String.join(", ", KINDS),
+                    "'"
+                            + words.get(0)
+                            + "' is not a valid kind; expected "
+                            + String.join(", ", KINDS),
                     "for example: pdctl operator show admin");
         }
         get(call, words.isEmpty() ? "" : "?kind=" + words.get(0));
@@ -88,9 +98,12 @@ public final class OperatorCommand {
     }
 
     private static Node add() {
-        return Node.group("add", "Gives an order to a region.")
+        return Node.group("add", "Adds an operator for a region.")
                 .with(
-                        order("transfer-leader", "Lets the peer on a store lead.", "to_store_id")
+                        order(
+                                        "transfer-leader",
+                                        "Transfers a region's leader to a store.",
+                                        "to_store_id")
                                 .example("pdctl operator add transfer-leader 2 3"))
                 .with(transferRegion())
                 .with(
@@ -104,9 +117,15 @@ public final class OperatorCommand {
                                                         "region_id",
                                                         "from_store_id",
                                                         "to_store_id"))
-                                .argument("REGION", "a region")
-                                .argument("FROM", "a store with a peer", Live.STORES)
-                                .argument("TO", "a store without one", Live.STORES)
+                                .argument("REGION", "the region id")
+                                .argument(
+                                        "FROM",
+                                        "the source store, which has a peer of the region",
+                                        Live.STORES)
+                                .argument(
+                                        "TO",
+                                        "the target store, which has no peer of the region",
+                                        Live.STORES)
                                 .example("pdctl operator add transfer-peer 2 1 4"))
                 .with(
                         order("add-peer", "Adds a peer on a store.", "store_id")
@@ -127,26 +146,26 @@ public final class OperatorCommand {
                                                         "merge-region",
                                                         "source_region_id",
                                                         "target_region_id"))
-                                .argument("SOURCE", "a region, which will be gone")
-                                .argument("TARGET", "the region beside it")
+                                .argument("SOURCE", "the region to merge, which ceases to exist")
+                                .argument("TARGET", "the adjacent region to merge into")
                                 .example("pdctl operator add merge-region 2 4"))
                 .with(split())
                 .with(
                         Node.command(
                                         "scatter-region",
-                                        "Spreads a region's peers anew.",
+                                        "Scatters a region's peers across the stores.",
                                         call -> post(call, "scatter-region", "region_id"))
-                                .argument("REGION", "a region")
+                                .argument("REGION", "the region id")
                                 .example("pdctl operator add scatter-region 2"));
     }
 
     private static Node order(String name, String summary, String storeField) {
         return Node.command(name, summary, call -> post(call, name, "region_id", storeField))
-                .argument("REGION", "a region")
-                .argument("STORE", "a store", Live.STORES);
+                .argument("REGION", "the region id")
+                .argument("STORE", "the store id", Live.STORES);
     }
 
-    /** Sends the arguments as numbers under the given names. */
+    /** Adds an operator, sending each argument as an id under the matching field name. */
     private static void post(Invocation call, String name, String... fields) {
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
@@ -170,9 +189,11 @@ public final class OperatorCommand {
                         "transfer-region",
                         "Moves a region's peers to the given stores.",
                         OperatorCommand::moveRegion)
-                .argument("REGION", "a region")
-                .words("STORE [ROLE]...", "stores, each with what its peer shall be")
-                .about("ROLE is leader, voter, follower or learner; for each store, or for none.")
+                .argument("REGION", "the region id")
+                .words("STORE [ROLE]...", "the target stores, each with an optional peer role")
+                .about(
+                        "ROLE is leader, voter, follower or learner. Give a role for"
+                                + " every store or for none.")
                 .example("pdctl operator add transfer-region 2 1 leader 2 follower 4 follower");
     }
 
@@ -189,7 +210,9 @@ public final class OperatorCommand {
         }
         if (stores.isEmpty() || (!roles.isEmpty() && roles.size() != stores.size())) {
             throw CtlException.usage(
-                    stores.isEmpty() ? "a store is missing" : "roles and stores do not match",
+                    stores.isEmpty()
+                            ? "at least one target store is required"
+                            : "give a role for every store or for none",
                     "for example: pdctl operator add transfer-region 2 1 leader 2 follower");
         }
         Map<String, Object> body = new TreeMap<>();
@@ -204,9 +227,9 @@ public final class OperatorCommand {
 
     private static Node split() {
         return Node.command("split-region", "Splits a region.", OperatorCommand::splitRegion)
-                .argument("REGION", "a region")
+                .argument("REGION", "the region id")
                 .option("--policy", "POLICY", "scan (default), approximate or usekey")
-                .option("--keys", "KEY", "where to split, in hex, with the policy usekey")
+                .option("--keys", "KEY", "the split key in hex, for --policy usekey")
                 .example("pdctl operator add split-region 2 --policy approximate");
     }
 
@@ -214,7 +237,7 @@ public final class OperatorCommand {
         String policy = call.option("--policy") == null ? "scan" : call.option("--policy");
         if (!POLICIES.contains(policy)) {
             throw CtlException.usage(
-                    "'" + policy + "' is not a policy; expected scan, approximate or usekey",
+                    "'" + policy + "' is not a valid policy; expected scan, approximate or usekey",
                     "for example: pdctl operator add split-region 2 --policy scan");
         }
         Map<String, Object> body = new TreeMap<>();

@@ -8,7 +8,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.keys.Keys;
 
-/** Schedulers that look after one range of keys. */
+/** The {@code scheduler add} subcommands for schedulers that work on one key range. */
 final class RangeSchedulers {
     private static final String SCATTER = "scatter-range-scheduler";
     private static final String BALANCE = "balance-range-scheduler";
@@ -21,7 +21,10 @@ final class RangeSchedulers {
                         scatter(
                                         "scatter-range",
                                         call -> {
-                                            call.note("its name is " + SCATTER + " today");
+                                            call.note(
+                                                    "scatter-range is deprecated; use "
+                                                            + SCATTER
+                                                            + " instead");
                                             addScatter(call);
                                         })
                                 .hidden())
@@ -29,22 +32,16 @@ final class RangeSchedulers {
     }
 
     private static Node range(Node node) {
-        return node.argument("START", "a key").argument("END", "a key; the regions before it");
+        return node.argument("START", "the start key").argument("END", "the end key (exclusive)");
     }
 
     private static Node format(Node node) {
-        return node.option(
-                "--format", "FORMAT", "how keys are typed: hex (default), raw, encode, table");
+        return node.option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
     }
 
     private static Node scatter(String name, Action action) {
-        return format(
-                        range(
-                                Node.command(
-                                        name,
-                                        "Evens out the regions of one range of keys.",
-                                        action)))
-                .argument("NAME", "what to call the range")
+        return format(range(Node.command(name, "Scatters the regions of a key range.", action)))
+                .argument("NAME", "a name for the range")
                 .example("pdctl scheduler add " + name + " --format raw a m first");
     }
 
@@ -61,7 +58,7 @@ final class RangeSchedulers {
                         range(
                                 Node.command(
                                                 BALANCE,
-                                                "Keeps one range of keys even over the stores.",
+                                                "Balances a key range across the stores.",
                                                 RangeSchedulers::addBalance)
                                         .argument(
                                                 "ENGINE",
@@ -69,13 +66,13 @@ final class RangeSchedulers {
                                                 List.of("tikv", "tiflash"))
                                         .argument(
                                                 "RULE",
-                                                "which peers: leader-scatter, peer-scatter or"
-                                                        + " learner-scatter",
+                                                "what to balance: leader-scatter,"
+                                                        + " peer-scatter or learner-scatter",
                                                 List.of(
                                                         "leader-scatter",
                                                         "peer-scatter",
                                                         "learner-scatter"))
-                                        .argument("ALIAS", "what to call the range")))
+                                        .argument("ALIAS", "a name for the range")))
                 .example(
                         "pdctl scheduler add "
                                 + BALANCE
@@ -90,7 +87,10 @@ final class RangeSchedulers {
         SchedulerCommand.create(call, body);
     }
 
-    /** The name and the range, whose keys are the arguments from this one on. */
+    /**
+     * Builds a request body with the scheduler name and the two keys at argument index {@code
+     * first}.
+     */
     private static Map<String, Object> body(Invocation call, String name, int first) {
         String format = call.option("--format");
         Map<String, Object> body = new TreeMap<>();

@@ -22,7 +22,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.LiveNames;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code scheduler}: who balances the cluster, and how. */
+/** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */
 public final class SchedulerCommand {
     private static final String SCHEDULERS = "/pd/api/v1/schedulers";
     private static final String CONFIG = "/pd/api/v1/scheduler-config/";
@@ -32,9 +32,7 @@ public final class SchedulerCommand {
 
     private static final String HOT_REGION = "balance-hot-region-scheduler";
 
-    /**
-     * Settings of balance-hot-region that no user should need; pd-ctl does not show them either.
-     */
+    /** Internal settings of balance-hot-region-scheduler, which are hidden as in pd-ctl. */
     private static final Set<String> HOT_REGION_INTERNALS =
             Set.of(
                     "max-zombie-rounds",
@@ -48,65 +46,68 @@ public final class SchedulerCommand {
                     "minor-dec-ratio",
                     "enable-for-tiflash");
 
-    /** Those that take nothing but their name, and what they do. */
+    /** The schedulers that take no arguments, with their help summaries. */
     private static final Map<String, String> PLAIN = new LinkedHashMap<>();
 
     static {
-        PLAIN.put("balance-leader-scheduler", "Lets all stores lead alike.");
-        PLAIN.put("balance-region-scheduler", "Keeps all stores equally full.");
-        PLAIN.put(HOT_REGION, "Evens out what is read and written.");
-        PLAIN.put("balance-witness-scheduler", "Spreads witnesses over the stores.");
-        PLAIN.put("evict-slow-store-scheduler", "Moves leaders off a slow store.");
-        PLAIN.put("evict-slow-trend-scheduler", "Moves leaders off a store that slows down.");
-        PLAIN.put("evict-stopping-store-scheduler", "Moves leaders off a store that stops.");
-        PLAIN.put("label-scheduler", "Moves leaders off stores that want none.");
-        PLAIN.put("random-merge-scheduler", "Merges neighbours by chance, for tests.");
-        PLAIN.put("shuffle-leader-scheduler", "Moves leaders about, for tests.");
-        PLAIN.put(SHUFFLE_REGION, "Moves peers about, for tests.");
-        PLAIN.put("transfer-witness-leader-scheduler", "Lets others lead than witnesses.");
+        PLAIN.put("balance-leader-scheduler", "Balances leaders across stores.");
+        PLAIN.put("balance-region-scheduler", "Balances regions across stores.");
+        PLAIN.put(HOT_REGION, "Balances read and write hotspots.");
+        PLAIN.put("balance-witness-scheduler", "Balances witnesses across stores.");
+        PLAIN.put("evict-slow-store-scheduler", "Evicts leaders from a slow store.");
+        PLAIN.put(
+                "evict-slow-trend-scheduler", "Evicts leaders from a store that is slowing down.");
+        PLAIN.put(
+                "evict-stopping-store-scheduler",
+                "Evicts leaders from a store that is shutting down.");
+        PLAIN.put("label-scheduler", "Evicts leaders from reject-leader stores.");
+        PLAIN.put("random-merge-scheduler", "Merges random adjacent regions, for testing.");
+        PLAIN.put("shuffle-leader-scheduler", "Moves leaders at random, for testing.");
+        PLAIN.put(SHUFFLE_REGION, "Moves peers at random, for testing.");
+        PLAIN.put("transfer-witness-leader-scheduler", "Transfers leaders away from witnesses.");
     }
 
     private SchedulerCommand() {}
 
     public static Node node() {
-        return Node.group("scheduler", "Shows and steers what balances the cluster.")
+        return Node.group("scheduler", "Lists, adds, removes and configures schedulers.")
                 .with(
                         Node.command("show", "Lists the schedulers.", SchedulerCommand::show)
-                                .option("--status", "STATUS", "only those paused or disabled")
+                                .option(
+                                        "--status",
+                                        "STATUS",
+                                        "only schedulers that are paused or disabled")
                                 .flag(
                                         "-t",
                                         "--timestamp",
-                                        "with --status: since when and until when")
+                                        "with --status: show the pause and resume times")
                                 .example(
                                         "pdctl scheduler show",
                                         "pdctl scheduler show --status paused"))
                 .with(add())
                 .with(
                         Node.command("remove", "Removes a scheduler.", SchedulerCommand::remove)
-                                .argument("NAME", "a scheduler", Live.SCHEDULERS)
+                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
                                 .example("pdctl scheduler remove " + EVICT))
                 .with(
-                        Node.command(
-                                        "pause",
-                                        "Stops a scheduler for a while.",
-                                        SchedulerCommand::pause)
-                                .argument("NAME", "a scheduler", Live.SCHEDULERS)
-                                .argument("SECONDS", "for how long")
+                        Node.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
+                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                                .argument("SECONDS", "the length of the pause")
                                 .example("pdctl scheduler pause balance-leader-scheduler 600"))
                 .with(
                         Node.command(
                                         "resume",
-                                        "Lets a paused scheduler go on.",
+                                        "Resumes a paused scheduler.",
                                         call -> delay(call, "0"))
-                                .argument("NAME", "a scheduler", Live.SCHEDULERS)
+                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
                                 .example("pdctl scheduler resume balance-leader-scheduler"))
                 .with(config())
                 .with(
                         Node.command(
                                         "describe",
-                                        "Says what a scheduler does, or why it does nothing.",
+                                        "Shows a scheduler's status, including why it is idle.",
                                         SchedulerCommand::describe)
-                                .argument("NAME", "a scheduler", Live.SCHEDULERS)
+                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
                                 .example("pdctl scheduler describe balance-region-scheduler"));
     }
 
@@ -138,22 +139,25 @@ public final class SchedulerCommand {
                                                 call -> create(call, Map.of("name", name)))
                                         .example("pdctl scheduler add " + name)));
         RangeSchedulers.addTo(add);
-        return add.with(forStore(EVICT, "Moves all leaders away from a store."))
-                .with(forStore(GRANT, "Gathers leaders on a store."))
+        return add.with(forStore(EVICT, "Evicts all leaders from a store."))
+                .with(forStore(GRANT, "Transfers leaders to a store."))
                 .with(
                         Node.command(
                                         "shuffle-hot-region-scheduler",
-                                        "Moves hot regions about, for tests.",
+                                        "Moves hot regions at random, for testing.",
                                         SchedulerCommand::addShuffleHot)
-                                .optional("LIMIT", "at the same time; 1 is the default", List.of())
+                                .optional(
+                                        "LIMIT",
+                                        "maximum concurrent operators, default 1",
+                                        List.of())
                                 .example("pdctl scheduler add shuffle-hot-region-scheduler 2"))
                 .with(
                         Node.command(
                                         "grant-hot-region-scheduler",
-                                        "Keeps hot regions on given stores.",
+                                        "Keeps hot regions on the given stores.",
                                         SchedulerCommand::addGrantHot)
-                                .argument("LEADER", "the store that leads them", Live.STORES)
-                                .argument("PEERS", "stores of their peers, with commas between")
+                                .argument("LEADER", "the store for the leaders", Live.STORES)
+                                .argument("PEERS", "the stores for the peers, comma-separated")
                                 .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3"));
     }
 
@@ -163,17 +167,20 @@ public final class SchedulerCommand {
 
     private static Node forStore(String name, String summary) {
         return Node.command(name, summary, call -> addStore(call, name, call.argument(0)))
-                .argument("STORE", "a store", Live.STORES)
+                .argument("STORE", "the store id", Live.STORES)
                 .example("pdctl scheduler add " + name + " 1");
     }
 
-    /** Such a scheduler exists once, for all its stores. */
+    /**
+     * Adds a store to an evict-leader or grant-leader scheduler. One instance serves all stores, so
+     * it is only created if it is not running.
+     */
     private static void addStore(Invocation call, String name, String store) {
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
         body.put("store_id", storeId(store));
         if (LiveNames.schedulers(call.client()).contains(name)) {
-            Deeds.post(call, "add the store", CONFIG + name + "/config", body);
+            Deeds.post(call, "add the store to the scheduler", CONFIG + name + "/config", body);
         } else {
             create(call, body);
         }
@@ -212,19 +219,22 @@ public final class SchedulerCommand {
     }
 
     private static void removeStore(Invocation call, String name, String store) {
-        call.client().delete("remove the store", CONFIG + name + "/delete/" + storeId(store));
+        call.client()
+                .delete(
+                        "remove the store from the scheduler",
+                        CONFIG + name + "/delete/" + storeId(store));
         call.success(Map.of("name", name, "store_id", store));
     }
 
     private static void pause(Invocation call) {
         String seconds = call.argument(1);
-        delay(call, seconds(seconds, "time").text());
+        delay(call, seconds(seconds, "number of seconds").text());
     }
 
     private static Json.Num seconds(String text, String what) {
         if (!text.matches("[1-9]\\d{0,8}")) {
             throw CtlException.usage(
-                    "'" + text + "' is not a " + what + "; expected a whole number above 0",
+                    "'" + text + "' is not a valid " + what + "; expected a positive integer",
                     "for example: pdctl scheduler pause balance-leader-scheduler 600");
         }
         return new Json.Num(text);
@@ -240,15 +250,13 @@ public final class SchedulerCommand {
                         "config",
                         "Shows or changes a scheduler's settings.",
                         SchedulerCommand::configure)
-                .argument("NAME", "a scheduler", Live.SCHEDULERS)
-                .words(
-                        "show | set KEY VALUE | ...",
-                        "what to do with its settings; none: show them")
+                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                .words("show | set KEY VALUE | ...", "the action; default: show")
                 .dashedArguments()
                 .about(
-                        "evict-leader-scheduler and grant-leader-scheduler take add-store ID and"
-                                + " delete-store ID, shuffle-region-scheduler show-roles and"
-                                + " set-roles ROLE,ROLE.")
+                        "evict-leader-scheduler and grant-leader-scheduler also accept"
+                                + " add-store ID and delete-store ID. shuffle-region-scheduler"
+                                + " accepts show-roles and set-roles ROLE,ROLE.")
                 .example(
                         "pdctl scheduler config balance-leader-scheduler",
                         "pdctl scheduler config balance-leader-scheduler set batch 8");
@@ -268,21 +276,24 @@ public final class SchedulerCommand {
                 };
         if (!complete) {
             throw CtlException.usage(
-                    "'" + String.join(" ", words) + "' is nothing to do with settings",
+                    "'"
+                            + String.join(" ", words)
+                            + "' is not a valid action; expected show, set KEY VALUE, add-store"
+                            + " ID, delete-store ID, show-roles or set-roles ROLES",
                     "for example: pdctl scheduler config " + name + " set batch 8");
         }
         switch (deed) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put(words.get(1), value(words.get(1), words.get(2)));
-                Deeds.post(call, "change the settings", path + "/config", body);
+                Deeds.post(call, "change the scheduler settings", path + "/config", body);
             }
             case "add-store" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put("name", name);
                 body.put("store_id", storeId(words.get(1)));
                 requireRunning(call, name);
-                Deeds.post(call, "add the store", path + "/config", body);
+                Deeds.post(call, "add the store to the scheduler", path + "/config", body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -301,14 +312,14 @@ public final class SchedulerCommand {
     private static void showSettings(Invocation call, String name, String path) {
         Answer settings;
         try {
-            settings = call.client().get("get the settings", path + "/list");
+            settings = call.client().get("get the scheduler settings", path + "/list");
         } catch (CtlException e) {
             if (!name.equals(SHUFFLE_REGION)) {
                 requireRunning(call, name);
                 throw e;
             }
-            // Older PDs know its roles only.
-            settings = call.client().get("get the settings", path + "/roles");
+            // Older PD versions only serve /roles for this scheduler.
+            settings = call.client().get("get the scheduler settings", path + "/roles");
         }
         Object tree = name.equals(HOT_REGION) ? Json.parse(settings.body()) : null;
         if (tree instanceof Map<?, ?> map) {
@@ -326,7 +337,7 @@ public final class SchedulerCommand {
             return;
         }
         String meant = Nearest.to(name, running);
-        String hint = "'pdctl scheduler show' lists those that run";
+        String hint = "'pdctl scheduler show' lists the running schedulers";
         if (name.equals(EVICT) || name.equals(GRANT)) {
             hint = "'pdctl scheduler add " + name + " STORE' adds it";
         } else if (PLAIN.containsKey(name)) {
@@ -337,7 +348,10 @@ public final class SchedulerCommand {
         throw new CtlException(ExitCode.NOT_FOUND, "there is no scheduler " + name, hint);
     }
 
-    /** As pd-ctl reads a value: a truth, a number, or else a text. */
+    /**
+     * Converts a value as pd-ctl does: to a list for priorities, otherwise to a boolean, a number
+     * or a string.
+     */
     private static Object value(String key, String text) {
         if (key.endsWith("-priorities")) {
             return new ArrayList<>(List.of(text.split(",", -1)));

@@ -1,2 +1,2 @@
-/** Commands for schedulers, operators and the reasons for them. */
+/** The {@code scheduler}, {@code operator} and {@code explain} commands. */
 package org.pdtoolkit.ctl.command.schedule;

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Which label keeps the replicas of a region apart. */
+/**
+ * Computes a region's isolation level: the highest location label at which all its replicas are
+ * separated.
+ */
 final class Isolation {
     private static final String NONE = "none";
 
@@ -16,8 +19,10 @@ final class Isolation {
     private final Map<String, Map<String, String>> labelsOfStores = new HashMap<>();
 
     /**
-     * @param keys of labels, the largest place first, with commas between
-     * @param stores the page of the stores
+     * Indexes the stores' labels.
+     *
+     * @param keys the comma-separated location labels, highest level first
+     * @param stores the parsed store list
      */
     Isolation(String keys, Object stores) {
         this.keys = keys.isEmpty() ? List.of() : List.of(keys.split(","));
@@ -31,7 +36,10 @@ final class Isolation {
         }
     }
 
-    /** The largest place that no two replicas share; {@code none} when some share all. */
+    /**
+     * Returns the highest label at which no two replicas share a location, or {@code none} if there
+     * is no such label.
+     */
     String of(Object region) {
         List<Map<String, String>> stores = new ArrayList<>();
         for (Object peer : Json.list(region, "peers")) {
@@ -57,7 +65,10 @@ final class Isolation {
         return NONE;
     }
 
-    /** Those that may be in one place; a store without the label may be in any. */
+    /**
+     * Returns the groups of two or more stores that share a label value. A store without the label
+     * belongs to every group.
+     */
     private static List<List<Map<String, String>>> sharing(
             List<Map<String, String>> stores, String key) {
         Set<String> values = new LinkedHashSet<>();

@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code label}: where the stores are, and how far apart the replicas. */
+/** {@code label}: lists store labels and the isolation level of regions. */
 public final class LabelCommand {
     private static final String LABELS = "/pd/api/v1/labels";
 
@@ -26,18 +26,25 @@ public final class LabelCommand {
                                         "store",
                                         "Lists the stores with a label.",
                                         LabelCommand::stores)
-                                .optional("KEY", "a regular expression", Live.LABELS)
-                                .optional("VALUE", "the same", List.of())
+                                .optional(
+                                        "KEY",
+                                        "a regular expression for the label key",
+                                        Live.LABELS)
+                                .optional(
+                                        "VALUE",
+                                        "a regular expression for the label value",
+                                        List.of())
                                 .example("pdctl label store zone z1"))
                 .with(
                         Node.command(
                                         "isolation",
-                                        "Shows which label keeps each region's replicas apart.",
+                                        "Shows the label level that isolates each"
+                                                + " region's replicas.",
                                         LabelCommand::isolation)
-                                .optional("KEY", "only regions kept apart by this one", Live.LABELS)
+                                .optional("KEY", "only regions isolated at this label", Live.LABELS)
                                 .about(
-                                        "The keys are those of the setting location-labels, the"
-                                                + " largest place first.")
+                                        "The levels are the keys in location-labels,"
+                                                + " highest level first.")
                                 .example("pdctl label isolation", "pdctl label isolation host"));
     }
 
@@ -52,7 +59,7 @@ public final class LabelCommand {
     private static void isolation(Invocation call) {
         Object stores = page(call, "get the stores", "/pd/api/v1/stores");
         Object regions = page(call, "get the regions", "/pd/api/v1/regions");
-        Object settings = page(call, "get the settings", "/pd/api/v1/config/replicate");
+        Object settings = page(call, "get the configuration", "/pd/api/v1/config/replicate");
         Isolation isolation = new Isolation(Json.text(settings, "location-labels"), stores);
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Object> counts = new TreeMap<>();

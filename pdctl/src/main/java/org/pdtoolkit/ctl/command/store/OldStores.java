@@ -5,21 +5,21 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Pages;
 
-/** {@code stores}: what older scripts call some commands of {@code store}. */
+/** {@code stores}: deprecated aliases of some {@code store} commands, kept for old scripts. */
 public final class OldStores {
     private static final String STORES = "/pd/api/v1/stores";
 
     private OldStores() {}
 
     public static Node node() {
-        return Node.group("stores", "The older name of some commands of 'store'.")
+        return Node.group("stores", "Deprecated; use 'store'.")
                 .with(
                         old("show", "store", call -> Pages.show(call, "get the stores", STORES))
                                 .with(
                                         old("limit", "store limit", StoreCommand::limits)
                                                 .words("TYPE", "add-peer or remove-peer")))
                 .with(
-                        Node.group("set", "The older name of 'store limit all'.")
+                        Node.group("set", "Deprecated; use 'store limit all'.")
                                 .with(
                                         old("limit", "store limit all", StoreCommand::limitAll)
                                                 .words("RATE [TYPE]", "as in 'store limit'")))
@@ -35,9 +35,9 @@ public final class OldStores {
     private static Node old(String name, String today, Action action) {
         return Node.command(
                 name,
-                "The older name of '" + today + "'.",
+                "Deprecated; use '" + today + "'.",
                 call -> {
-                    call.note("'pdctl " + today + "' is the name of this command today");
+                    call.note("this command is deprecated; use 'pdctl " + today + "' instead");
                     action.run(call);
                 });
     }

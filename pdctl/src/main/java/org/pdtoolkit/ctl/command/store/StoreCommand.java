@@ -22,7 +22,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code store}: where the data are, and how much each store takes. */
+/** {@code store}: lists and deletes stores, and sets their labels, weights and limits. */
 public final class StoreCommand {
     private static final String STORES = "/pd/api/v1/stores";
     private static final String STORE = "/pd/api/v1/store/";
@@ -35,13 +35,19 @@ public final class StoreCommand {
     private StoreCommand() {}
 
     public static Node node() {
-        return Node.command("store", "Shows the stores, or one of them.", StoreCommand::show)
-                .optional("ID", "a store; none: all that are not tombstones", Live.STORES)
+        return Node.command("store", "Shows one store, or all.", StoreCommand::show)
+                .optional("ID", "the store id; default: all except tombstones", Live.STORES)
                 .option("--state", "STATE", "only stores that are up, offline or tombstone")
                 .example(EXAMPLE, "pdctl store --state offline")
                 .with(
-                        Node.command("check", "Lists the stores in a state.", StoreCommand::check)
-                                .argument("STATE", "up, offline and so on", CHECKED)
+                        Node.command(
+                                        "check",
+                                        "Lists the stores in a given state.",
+                                        StoreCommand::check)
+                                .argument(
+                                        "STATE",
+                                        "up, offline, tombstone, disconnected or down",
+                                        CHECKED)
                                 .example("pdctl store check down"))
                 .with(delete())
                 .with(cancelDelete())
@@ -52,7 +58,7 @@ public final class StoreCommand {
                         Confirmation.flag(
                                         Node.command(
                                                 "remove-tombstone",
-                                                "Forgets the stores that are tombstones.",
+                                                "Removes the records of tombstone stores.",
                                                 StoreCommand::removeTombstones))
                                 .example("pdctl store remove-tombstone"));
     }
@@ -78,7 +84,7 @@ public final class StoreCommand {
             int number = STATES.indexOf(capitalized(word));
             if (number < 0) {
                 throw CtlException.usage(
-                        "'" + word + "' is not a state; expected up, offline or tombstone",
+                        "'" + word + "' is not a valid state; expected up, offline or tombstone",
                         "for example: pdctl store --state offline");
             }
             query.append(query.length() == 0 ? "?state=" : "&state=").append(number);
@@ -103,7 +109,10 @@ public final class StoreCommand {
         call.show(listed(call.client().get("get the stores", path).body()));
     }
 
-    /** As {@link StoreView}, but with every byte that PD sent. */
+    /**
+     * Returns a view with the table of {@link StoreView}, but with PD's unfiltered response as
+     * JSON.
+     */
     static View listed(String body) {
         return new Tabled(body + "\n", tree -> new StoreView(body, Set.of()).table());
     }
@@ -112,20 +121,21 @@ public final class StoreCommand {
         return Confirmation.flag(
                         Node.command(
                                 "delete",
-                                "Takes a store out of service.",
+                                "Takes a store offline and drains it.",
                                 StoreCommand::deleteById))
-                .optional("ID", "a store", Live.STORES)
+                .optional("ID", "the store id", Live.STORES)
                 .about(
-                        "Its regions move to the other stores; when it is empty it becomes a"
-                                + " tombstone. 'pdctl store cancel-delete' takes it back before.")
+                        "The store's regions move to other stores, and it becomes a"
+                                + " tombstone when it is empty. Until then, 'pdctl store"
+                                + " cancel-delete' reverts the command.")
                 .example("pdctl store delete 4")
                 .with(
                         Confirmation.flag(
                                         Node.command(
                                                 "addr",
-                                                "The same by address.",
+                                                "Deletes a store by address.",
                                                 StoreCommand::deleteByAddress))
-                                .argument("ADDRESS", "of a store, with its port")
+                                .argument("ADDRESS", "the store's host:port")
                                 .example("pdctl store delete addr 10.0.1.5:20160"));
     }
 
@@ -141,14 +151,16 @@ public final class StoreCommand {
     private static void delete(Invocation call, String id) {
         Confirmation.ask(
                 call,
-                "store " + id + " will give all its regions away and leave the cluster",
+                "store " + id + " will be drained and removed from the cluster",
                 call.argument(0));
         call.client().delete("delete store " + id, STORE + id);
         call.success(Map.of("store_id", id));
     }
 
     /**
-     * @param state one the store must be in; empty: any
+     * Returns the id of the store with the given address.
+     *
+     * @param state the required state, or an empty string for any
      */
     private static String byAddress(Invocation call, String address, String state) {
         Object tree = Json.parse(call.client().get("get the stores", STORES).body());
@@ -171,20 +183,27 @@ public final class StoreCommand {
     private static CtlException notOffline(String store, String now) {
         return new CtlException(
                 ExitCode.REFUSED,
-                "store " + store + " is not offline but " + now + ": nothing to take back",
-                "'pdctl store --state offline' shows those that are being emptied");
+                "store "
+                        + store
+                        + " is "
+                        + now
+                        + ", not Offline, so there is no deletion to cancel",
+                "'pdctl store --state offline' lists the stores that are being drained");
     }
 
     private static Node cancelDelete() {
         return Node.command(
                         "cancel-delete",
-                        "Takes a deleted store back into service.",
+                        "Cancels the deletion of an offline store.",
                         StoreCommand::cancelById)
-                .optional("ID", "a store that is offline", Live.STORES)
+                .optional("ID", "the id of an offline store", Live.STORES)
                 .example("pdctl store cancel-delete 4")
                 .with(
-                        Node.command("addr", "The same by address.", StoreCommand::cancelByAddress)
-                                .argument("ADDRESS", "of a store, with its port")
+                        Node.command(
+                                        "addr",
+                                        "Cancels a store's deletion by address.",
+                                        StoreCommand::cancelByAddress)
+                                .argument("ADDRESS", "the store's host:port")
                                 .example("pdctl store cancel-delete addr 10.0.1.5:20160"));
     }
 
@@ -204,18 +223,18 @@ public final class StoreCommand {
     }
 
     private static void cancel(Invocation call, String id) {
-        call.client().post("take store " + id + " back", STORE + id + "/state?state=Up", null);
+        call.client().post("set store " + id + " to Up", STORE + id + "/state?state=Up", null);
         call.success(Map.of("store_id", id));
     }
 
     private static Node label() {
         return Node.command("label", "Sets or deletes labels of a store.", StoreCommand::setLabel)
-                .argument("ID", "a store", Live.STORES)
-                .words("KEY=VALUE", "labels; with --delete one key")
-                .flag("-r", "--rewrite", "drop all labels that are not given")
-                .flag("-f", "--force", "the same")
-                .flag("-d", "--delete", "delete the label of that key")
-                .about("Labels say where a store is: replicas are spread over them.")
+                .argument("ID", "the store id", Live.STORES)
+                .words("KEY=VALUE", "the labels; with --delete, one key")
+                .flag("-r", "--rewrite", "replace all existing labels")
+                .flag("-f", "--force", "same as --rewrite")
+                .flag("-d", "--delete", "delete the label with the given key")
+                .about("Labels describe a store's location. PD uses them to spread replicas.")
                 .example(
                         "pdctl store label 1 zone=z1 host=h1", "pdctl store label 1 disk --delete");
     }
@@ -237,7 +256,10 @@ public final class StoreCommand {
         Deeds.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels(words));
     }
 
-    /** {@code key=value} words, or keys and values in turn as older scripts have them. */
+    /**
+     * Parses labels given as {@code key=value} or, as in older scripts, as alternating keys and
+     * values.
+     */
     private static Map<String, String> labels(List<String> words) {
         Map<String, String> labels = new TreeMap<>();
         boolean pairs = !words.isEmpty() && words.stream().allMatch(word -> word.contains("="));
@@ -261,11 +283,11 @@ public final class StoreCommand {
     private static Node weight() {
         return Node.command(
                         "weight",
-                        "Sets how much of the load a store gets.",
+                        "Sets a store's leader and region weights.",
                         StoreCommand::setWeight)
-                .argument("ID", "a store", Live.STORES)
-                .argument("LEADER", "weight of leaders; 1 is the default")
-                .argument("REGION", "weight of regions; 1 is the default")
+                .argument("ID", "the store id", Live.STORES)
+                .argument("LEADER", "the leader weight; stores start with 1")
+                .argument("REGION", "the region weight; stores start with 1")
                 .dashedArguments()
                 .example("pdctl store weight 1 2 1");
     }
@@ -288,19 +310,26 @@ public final class StoreCommand {
             // Reported below with the text the user typed.
         }
         throw CtlException.usage(
-                "'" + text + "' is not a " + what + "; expected a number of at least " + above,
+                "'"
+                        + text
+                        + "' is not a valid "
+                        + what
+                        + "; expected a number of at least "
+                        + above,
                 "for example: " + example);
     }
 
     private static Node limit() {
         return Node.command(
                         "limit",
-                        "Shows or sets how many peers a minute a store takes in and gives away.",
+                        "Shows or sets store limits, in peers per minute.",
                         StoreCommand::limits)
-                .words("[ID|all] [KEY VALUE...] [RATE] [TYPE]", "none: show the limits")
+                .words(
+                        "[ID|all] [KEY VALUE...] [RATE] [TYPE]",
+                        "without arguments, shows the limits")
                 .about(
-                        "TYPE is add-peer or remove-peer; without it both are set. Behind 'all',"
-                                + " labels narrow it to the stores that have one of them.")
+                        "TYPE is add-peer or remove-peer; by default both are set."
+                                + " Labels after 'all' select the stores that have any of them.")
                 .example("pdctl store limit", "pdctl store limit 1 30", "pdctl store limit all 20");
     }
 
@@ -308,7 +337,7 @@ public final class StoreCommand {
         limits(call, new ArrayList<>(call.arguments()));
     }
 
-    /** The same behind 'all'. */
+    /** Runs {@code store limit all} with the command's arguments. */
     static void limitAll(Invocation call) {
         List<String> words = new ArrayList<>(List.of("all"));
         words.addAll(call.arguments());
@@ -325,12 +354,12 @@ public final class StoreCommand {
         if (words.isEmpty()) {
             String query = type.isEmpty() ? "" : "?type=" + type;
             String path = STORES + "/limit" + query;
-            Pages.show(call, "get the limits", path, LoadTables::storesOutside);
+            Pages.show(call, "get the store limits", path, LoadTables::storesOutside);
             return;
         }
         String example = "pdctl store limit 1 30";
         if (words.size() < 2) {
-            throw CtlException.usage("a rate is missing", "for example: " + example);
+            throw CtlException.usage("RATE is missing", "for example: " + example);
         }
         Map<String, Object> body = new TreeMap<>();
         body.put("rate", number(words.remove(words.size() - 1), 0.001, "rate", example));
@@ -341,18 +370,21 @@ public final class StoreCommand {
         if (!words.isEmpty()) {
             if (!whom.equals("all")) {
                 throw CtlException.usage(
-                        "labels go with 'all' only",
+                        "labels are only allowed after 'all'",
                         "for example: pdctl store limit all zone z1 30");
             }
             body.put("labels", labels(words));
         }
         String path = whom.equals("all") ? STORES + "/limit" : STORE + id(whom) + "/limit";
-        Deeds.post(call, "set the limit", path, body);
+        Deeds.post(call, "set the store limit", path, body);
     }
 
     static void removeTombstones(Invocation call) {
-        Confirmation.ask(call, "all tombstones will be forgotten for good", "remove-tombstone");
-        call.client().delete("remove the tombstones", STORES + "/remove-tombstone");
+        Confirmation.ask(
+                call,
+                "the records of all tombstone stores will be removed permanently",
+                "remove-tombstone");
+        call.client().delete("remove the tombstone stores", STORES + "/remove-tombstone");
         call.success(Map.of());
     }
 }

@@ -10,10 +10,10 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * Stores: the body without the numbers that stand for a state, whose name is there too, or one row
- * a store.
+ * Shows stores as JSON or as a table with one row per store. Like pd-ctl, the JSON omits the
+ * numeric state fields, because {@code state_name} is there.
  *
- * @param hidden fields of a store that pd-ctl leaves out
+ * @param hidden the store fields to omit
  */
 record StoreView(String body, Set<String> hidden) implements View {
     @Override

@@ -1,0 +1,99 @@
+package org.pdtoolkit.ctl.client;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http2.hpack.HPackDecoder;
+import org.apache.hc.core5.http2.hpack.HPackException;
+
+/**
+ * Collects the headers, data and trailers of one unary gRPC response. Headers and trailers are
+ * merged, because a server that fails before it responds sends the status in its only header block.
+ */
+final class GrpcResponse {
+    /** HTTP/2's default SETTINGS_HEADER_TABLE_SIZE, which the client does not change. */
+    private static final int HPACK_TABLE_BYTES = 4096;
+
+    private static final int HEADER_BLOCK_BYTES_MAX = 1 << 20;
+    private static final int DATA_BYTES_MAX = 256 << 20;
+
+    /** A gRPC message starts with a compression flag and a four-byte length. */
+    private static final int MESSAGE_PREFIX_BYTES = 5;
+
+    /** Decodes all header blocks, because trailers may refer to table entries from the headers. */
+    private final HPackDecoder hpack = new HPackDecoder(HPACK_TABLE_BYTES, StandardCharsets.UTF_8);
+
+    private final ByteArrayOutputStream headerBlock = new ByteArrayOutputStream();
+    private final Map<String, String> headers = new HashMap<>();
+    private final ByteArrayOutputStream data = new ByteArrayOutputStream();
+
+    /** Adds a fragment of a header block, and decodes the block after its last fragment. */
+    void addHeaders(byte[] fragment, boolean last) throws IOException {
+        headerBlock.writeBytes(fragment);
+        if (headerBlock.size() > HEADER_BLOCK_BYTES_MAX) {
+            throw new IOException("the response headers are larger than 1 MiB");
+        }
+        if (!last) {
+            return;
+        }
+        try {
+            for (Header header : hpack.decodeHeaders(ByteBuffer.wrap(headerBlock.toByteArray()))) {
+                headers.put(header.getName(), header.getValue());
+            }
+        } catch (HPackException | IllegalArgumentException | IllegalStateException e) {
+            throw new IOException("the response headers are not valid HPACK", e);
+        }
+        headerBlock.reset();
+    }
+
+    void addData(byte[] bytes) throws IOException {
+        data.writeBytes(bytes);
+        if (data.size() > DATA_BYTES_MAX) {
+            throw new IOException("the response is larger than 256 MiB");
+        }
+    }
+
+    /**
+     * Returns the {@code grpc-status}. Unrecognized values are {@link GrpcStatus#UNKNOWN}.
+     *
+     * @throws IOException if the response has none, as when a proxy sends an HTTP error
+     */
+    GrpcStatus status() throws IOException {
+        String code = headers.get("grpc-status");
+        if (code == null) {
+            throw new IOException(
+                    "no grpc-status was sent (HTTP status "
+                            + headers.getOrDefault(":status", "missing")
+                            + ")");
+        }
+        return GrpcStatus.parse(code);
+    }
+
+    /** Returns the percent-decoded {@code grpc-message}, or an empty string if there is none. */
+    String statusMessage() {
+        String encoded = headers.getOrDefault("grpc-message", "");
+        try {
+            // URLDecoder would turn a plus sign into a space, which gRPC does not do.
+            return URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            // The gRPC protocol forbids discarding a message whose encoding is invalid.
+            return encoded;
+        }
+    }
+
+    /** Returns the response message, without its prefix. */
+    byte[] message() throws IOException {
+        byte[] bytes = data.toByteArray();
+        int length = bytes.length - MESSAGE_PREFIX_BYTES;
+        if (length < 0 || bytes[0] != 0 || ByteBuffer.wrap(bytes).getInt(1) != length) {
+            throw new IOException("expected exactly one uncompressed gRPC message");
+        }
+        return Arrays.copyOfRange(bytes, MESSAGE_PREFIX_BYTES, bytes.length);
+    }
+}
