@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.ScheduleRows;
+import org.pdtoolkit.cluster.record.ValueForm;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.config.ConfigKey.Group;
 
@@ -233,19 +235,19 @@ final class ManPages {
                                 + " garbage collector and memory limit; "
                                 + "enable-placement-rules-cache"
                                 + " and the two enable-heartbeat keys."));
-        for (ConfigTable.Row row : ConfigTable.rows()) {
-            if (row.path().matches("schedule\\.(disable-.*|store-balance-rate)")) {
+        for (ConfigTable.Row<?> row : ConfigTable.rows()) {
+            if (ScheduleRows.DEPRECATED.contains(row)) {
                 continue;
             }
+            Object json = row.defaultJson();
             boolean scalar =
-                    !(row.standard() == null
-                            || row.standard() instanceof List<?>
-                            || row.standard() instanceof Map<?, ?>);
-            String standard = scalar ? " Default: " + ValueRange.shown(row.standard()) + "." : "";
-            String sentences = "Takes " + row.range().description() + "." + standard;
+                    !(json == null || json instanceof List<?> || json instanceof Map<?, ?>);
+            String byDefault = scalar ? " Default: " + ValueRange.shown(json) + "." : "";
+            String values = " Takes " + row.range().description() + "." + byDefault;
+            boolean quoted = row.type().form() == ValueForm.SWITCH;
             item(
                     "\\fB" + escape(row.path()),
-                    escape(row.type().equals("switch") ? sentences.replace("\"", "") : sentences));
+                    escape(row.help() + (quoted ? values.replace("\"", "") : values)));
         }
     }
 

@@ -4,7 +4,7 @@ import java.util.List;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.Markers;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.settings.ConfigView;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -53,7 +53,6 @@ final class MaintenanceWiring implements Wiring {
     }
 
     private long maxResetTsGapMillis() {
-        return ConfigView.millis(
-                ConfigDocument.of(cluster.scheduling().records()), "pd-server", "max-gap-reset-ts");
+        return ConfigDocument.of(cluster.scheduling().records()).get(ServerRows.MAX_GAP_RESET_TS);
     }
 }

@@ -2,7 +2,8 @@ package org.pdtoolkit.cluster.keyspace;
 
 import java.util.List;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.SettingForm;
+import org.pdtoolkit.cluster.record.KeyspaceRows;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.placement.Records;
 
 /**
@@ -20,31 +21,14 @@ record KeyspaceSettings(
         long intervalMillis,
         KeyspaceBounds.Kind kind,
         List<String> preAlloc) {
-    private static final String SECTION = "keyspace";
-    private static final long TIMEOUT_MILLIS = 30_000;
-    private static final long INTERVAL_MILLIS = 50;
 
     static KeyspaceSettings of(Records records) {
         ConfigDocument config = ConfigDocument.of(records);
         return new KeyspaceSettings(
-                !Boolean.FALSE.equals(config.get(SECTION, "wait-region-split")),
-                millis(config.get(SECTION, "wait-region-split-timeout"), TIMEOUT_MILLIS),
-                Math.max(
-                        1,
-                        millis(
-                                config.get(SECTION, "check-region-split-interval"),
-                                INTERVAL_MILLIS)),
-                KeyspaceBounds.Kind.named(String.valueOf(config.get("pd-server", "key-type"))),
-                config.get(SECTION, "pre-alloc") instanceof List<?> names
-                        ? names.stream().map(String::valueOf).toList()
-                        : List.of());
-    }
-
-    private static long millis(Object value, long standard) {
-        try {
-            return value instanceof String text ? SettingForm.millis(text) : standard;
-        } catch (IllegalArgumentException e) {
-            return standard;
-        }
+                config.get(KeyspaceRows.WAIT_REGION_SPLIT),
+                config.get(KeyspaceRows.WAIT_REGION_SPLIT_TIMEOUT),
+                config.get(KeyspaceRows.CHECK_REGION_SPLIT_INTERVAL),
+                KeyspaceBounds.Kind.named(config.get(ServerRows.KEY_TYPE)),
+                config.get(KeyspaceRows.PRE_ALLOC));
     }
 }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.cluster.keyspace;
 
+import static org.pdtoolkit.cluster.record.KeyspaceRows.META_SERVICE_GROUPS;
+
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,8 +34,6 @@ public final class MetaServiceGroups {
     /** Setting of a keyspace that is shown and never stored: where its group is. */
     static final String ADDRESSES = "meta_service_group_addrs";
 
-    private static final String[] SETTING = {"keyspace", "meta-service-groups"};
-
     /**
      * @param keyspaces how many are counted as its own
      */
@@ -55,9 +55,9 @@ public final class MetaServiceGroups {
 
     private MetaServiceGroups(Records records) {
         this.records = records;
-        if (ConfigDocument.of(records).get(SETTING) instanceof Map<?, ?> all) {
-            all.forEach((id, addresses) -> groups.put((String) id, group((String) id, addresses)));
-        }
+        ConfigDocument.of(records)
+                .get(META_SERVICE_GROUPS)
+                .forEach((id, addresses) -> groups.put(id, group(id, addresses)));
     }
 
     public static MetaServiceGroups of(Records records) {
@@ -105,7 +105,7 @@ public final class MetaServiceGroups {
      */
     public Change.Writes change(Map<String, Optional<String>> changes) {
         Change.Writes writes = new Change.Writes();
-        Map<String, Object> left = new TreeMap<>();
+        Map<String, String> left = new TreeMap<>();
         groups.values().forEach(group -> left.put(group.id(), group.addresses()));
         changes.forEach(
                 (id, addresses) -> {
@@ -117,7 +117,9 @@ public final class MetaServiceGroups {
                         writes.delete(path(id));
                     }
                 });
-        return writes.put(Records.CONFIG, ConfigDocument.of(records).with(left, SETTING).encode());
+        return writes.put(
+                Records.CONFIG,
+                ConfigDocument.of(records).with(META_SERVICE_GROUPS, left).encode());
     }
 
     /** By the keyspaces themselves: people may set the count to anything. */

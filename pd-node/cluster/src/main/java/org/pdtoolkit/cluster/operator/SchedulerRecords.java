@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.SchedulerList;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
@@ -98,10 +99,10 @@ public final class SchedulerRecords implements RecordReader {
     public static Change.Writes writes(Schedulers.Changes changes, Records records) {
         changes.configs().forEach(SchedulerRecords::checkSize);
         ConfigDocument config = ConfigDocument.of(records);
-        Object list = SchedulerList.toJson(changes.list());
+        ConfigDocument changed = config.with(ScheduleRows.SCHEDULERS_V2, changes.list());
         Change.Writes writes = new Change.Writes();
-        if (!list.equals(config.get(SchedulerList.PATH))) {
-            writes.put(Records.CONFIG, config.with(list, SchedulerList.PATH).encode());
+        if (!changed.encode().equals(config.encode())) {
+            writes.put(Records.CONFIG, changed.encode());
         }
         return writes(changes.configs(), writes);
     }

@@ -1,9 +1,11 @@
 package org.pdtoolkit.cluster.record;
 
+import static org.pdtoolkit.cluster.record.ReplicationRows.MAX_REPLICAS;
+import static org.pdtoolkit.cluster.record.ScheduleRows.STORE_LIMIT;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.wire.JsonTree;
@@ -31,12 +34,8 @@ public final class ConfigDocument {
     /** All settings at their defaults. */
     public static final ConfigDocument EMPTY = new ConfigDocument(Map.of());
 
-    private static final String SCHEDULE = "schedule";
-    private static final String REPLICATION = "replication";
-    private static final String STORE_LIMIT = "store-limit";
     private static final String ADD_PEER = "add-peer";
     private static final String REMOVE_PEER = "remove-peer";
-    private static final Row MAX_REPLICAS = ConfigTable.row(Setting.MAX_REPLICAS.path());
 
     /**
      * Top-level marker of a record that lost settings. It survives other writes, and is removed
@@ -45,7 +44,7 @@ public final class ConfigDocument {
     private static final String DAMAGED = "damaged";
 
     /** Path of the placement rule pd/default, which repeats the replication settings. */
-    private static final String DEFAULT_RULE = "rules/7064-64656661756c74";
+    private static final String DEFAULT_RULE = KeyPath.rulePath("pd", "default");
 
     private final Map<String, Object> tree;
 
@@ -100,16 +99,15 @@ public final class ConfigDocument {
                 object(defaultRule == null ? null : SalvagedJson.parse(defaultRule).value());
         Object labels =
                 rule.get("location_labels") instanceof List<?> keys
-                        ? SettingForm.toJson(Setting.LOCATION_LABELS, keys)
+                        ? String.join(",", keys.stream().map(String::valueOf).toList())
                         : null;
-        return orElse(Setting.MAX_REPLICAS, rule.get("count"))
-                .orElse(Setting.LOCATION_LABELS, labels)
-                .orElse(Setting.ISOLATION_LEVEL, rule.get("isolation_level"))
+        return orElse(MAX_REPLICAS, rule.get("count"))
+                .orElse(ReplicationRows.LOCATION_LABELS, labels)
+                .orElse(ReplicationRows.ISOLATION_LEVEL, rule.get("isolation_level"))
                 .put(true, DAMAGED);
     }
 
-    private ConfigDocument orElse(Setting setting, Object value) {
-        Row row = ConfigTable.row(setting.path());
+    private ConfigDocument orElse(Row<?> row, Object value) {
         return row.range().contains(stored(row.names()))
                 ? this
                 : put(row.range().contains(value) ? value : null, row.names());
@@ -119,21 +117,36 @@ public final class ConfigDocument {
         return JsonTree.encode(tree);
     }
 
-    /** Returns a value in the form of {@link JsonTree}, or null if it is not set. */
-    public Object get(String... path) {
-        Object value = stored(path);
-        Row row = value == null ? null : ConfigTable.row(String.join(".", path));
-        return row == null || row.range().contains(value)
-                ? value
-                : row.range().nearest().apply(value);
+    /** Returns the value in effect: the stored one, or else the default. */
+    public <T> T get(Row<T> row) {
+        return row.type().fromJson().apply(json(row));
     }
 
-    /** Returns the value in effect: the one that is set, or else the default. */
-    public Object value(Row row) {
-        Object value = get(row.names());
+    /** Returns the value in effect as a {@link JsonTree} value. */
+    public Object json(Row<?> row) {
+        Object value = stored(row.names());
+        if (value != null && !row.range().contains(value)) {
+            value = row.range().nearest().apply(value);
+        }
         boolean unset =
-                value == null || (row.type().equals("schedulers") && List.of().equals(value));
-        return unset ? row.standard() : value;
+                value == null
+                        || (row.equals(ScheduleRows.SCHEDULERS_V2) && List.of().equals(value));
+        return unset ? row.defaultJson() : value;
+    }
+
+    /** Returns whether the record holds a value for the setting, valid or not. */
+    public boolean isSet(Row<?> row) {
+        return stored(row.names()) != null;
+    }
+
+    /** Returns a top-level section as it is stored, without validation; null if it is absent. */
+    public Object section(String name) {
+        return tree.get(name);
+    }
+
+    /** Replaces a top-level section without validation; null removes it. */
+    public ConfigDocument withSection(String name, Object json) {
+        return put(json, name);
     }
 
     private Object stored(String... path) {
@@ -144,13 +157,13 @@ public final class ConfigDocument {
         return value;
     }
 
-    private boolean isOutOfRange(Row row) {
+    private boolean isOutOfRange(Row<?> row) {
         Object value = stored(row.names());
         return value != null && !row.range().contains(value);
     }
 
     /** Returns whether setting this row corrects a problem, even to the value now in effect. */
-    public boolean needsCorrection(Row row) {
+    public boolean needsCorrection(Row<?> row) {
         return isOutOfRange(row) || (row.equals(MAX_REPLICAS) && isDamaged());
     }
 
@@ -161,7 +174,7 @@ public final class ConfigDocument {
     /** Returns whether the number or the placement of replicas is in doubt. */
     public boolean replicationInDoubt() {
         return ConfigTable.rows().stream()
-                .anyMatch(row -> row.path().startsWith(REPLICATION + ".") && needsCorrection(row));
+                .anyMatch(row -> row.path().startsWith("replication.") && needsCorrection(row));
     }
 
     /** Describes each invalid stored value and how to correct it. */
@@ -172,7 +185,7 @@ public final class ConfigDocument {
                     "the record was damaged and settings may be lost: check 'pdctl config show"
                             + " all', then confirm with 'pdctl config set max-replicas N'");
         }
-        for (Row row : ConfigTable.rows()) {
+        for (Row<?> row : ConfigTable.rows()) {
             if (isOutOfRange(row)) {
                 problems.add(
                         "%s is stored as %s but must be %s; %s is in effect until it is set again"
@@ -180,22 +193,27 @@ public final class ConfigDocument {
                                         row.path(),
                                         ValueRange.shown(stored(row.names())),
                                         row.range().description(),
-                                        ValueRange.shown(value(row))));
+                                        ValueRange.shown(json(row))));
             }
         }
         return problems;
     }
 
     /**
-     * @param value in the form of {@link JsonTree}; null removes the name
-     * @throws Refusal if the path is a setting and the value is outside its range
+     * Sets a setting.
+     *
+     * @throws Refusal if the value is outside the setting's range
      */
-    public ConfigDocument with(Object value, String... path) {
-        Row row = ConfigTable.row(String.join(".", path));
-        if (row != null && value != null) {
+    public <T> ConfigDocument with(Row<T> row, T value) {
+        return withJson(row, row.type().toJson().apply(value));
+    }
+
+    /** Like {@link #with}, for a {@link JsonTree} value; null unsets the setting. */
+    public ConfigDocument withJson(Row<?> row, Object value) {
+        if (value != null) {
             RangeRefusals.check(row, value);
         }
-        ConfigDocument changed = put(value, path);
+        ConfigDocument changed = put(value, row.names());
         return MAX_REPLICAS.equals(row) ? changed.put(null, DAMAGED) : changed;
     }
 
@@ -221,18 +239,13 @@ public final class ConfigDocument {
         return value instanceof Map<?, ?> fields ? (Map<String, Object>) fields : Map.of();
     }
 
-    /** Sets one setting in PD's form. */
-    public ConfigDocument with(Setting setting, Object value) {
-        return with(SettingForm.toJson(setting, value), setting.path().split("\\."));
-    }
-
     /** Returns all settings that scheduling reads. */
     public Settings settings() {
         Settings settings = Settings.STANDARD;
         for (Setting setting : Setting.values()) {
-            Object value = get(setting.path().split("\\."));
-            if (value != null) {
-                settings = settings.with(setting, SettingForm.ofJson(setting, value));
+            Row<?> row = ConfigTable.row(setting.path());
+            if (isSet(row)) {
+                settings = settings.with(setting, get(row));
             }
         }
         return settings;
@@ -240,39 +253,37 @@ public final class ConfigDocument {
 
     /** Version of the oldest store. */
     public StoreVersion clusterVersion() {
-        return get("cluster-version") instanceof String text
-                ? StoreVersion.parse(text)
-                : StoreVersion.NONE;
+        return StoreVersion.parse(get(ServerRows.CLUSTER_VERSION));
     }
 
     public ConfigDocument withClusterVersion(StoreVersion version) {
-        return with(version.toString(), "cluster-version");
+        return with(ServerRows.CLUSTER_VERSION, version.toString());
     }
 
     /** Peers a minute that a store takes in and gives away. */
-    public record StoreLimit(double addPeer, double removePeer) {}
+    public record StoreLimit(double addPeer, double removePeer) {
+        static StoreLimit fromJson(Object json) {
+            Map<String, Object> rates = object(json);
+            return new StoreLimit(
+                    ((Number) rates.get(ADD_PEER)).doubleValue(),
+                    ((Number) rates.get(REMOVE_PEER)).doubleValue());
+        }
+
+        /** Returns the limit as PD writes it. */
+        public Map<String, Object> toJson() {
+            Map<String, Object> rates = new LinkedHashMap<>();
+            rates.put(ADD_PEER, addPeer);
+            rates.put(REMOVE_PEER, removePeer);
+            return rates;
+        }
+    }
 
     /** Null when nothing is set for the store. */
     public StoreLimit storeLimit(long storeId) {
         String id = Long.toUnsignedString(storeId);
-        Object limit = ValueRange.nearestStoreLimit(id, stored(SCHEDULE, STORE_LIMIT, id));
-        return limit == null
-                ? null
-                : new StoreLimit(rate(limit, ADD_PEER), rate(limit, REMOVE_PEER));
-    }
-
-    /** Returns a mutable copy of the readable entries of {@code store-limit}, by store id. */
-    public Map<Long, StoreLimit> storeLimits() {
-        Map<Long, StoreLimit> limits = new HashMap<>();
-        for (String key : object(get(SCHEDULE, STORE_LIMIT)).keySet()) {
-            long id = Long.parseUnsignedLong(key);
-            limits.put(id, storeLimit(id));
-        }
-        return limits;
-    }
-
-    private static double rate(Object limit, String name) {
-        return ((Number) object(limit).get(name)).doubleValue();
+        Object limit =
+                ValueRange.nearestStoreLimit(id, object(stored(STORE_LIMIT.names())).get(id));
+        return limit == null ? null : StoreLimit.fromJson(limit);
     }
 
     /**
@@ -284,22 +295,20 @@ public final class ConfigDocument {
 
     /** Like {@link #withStoreLimit} for many stores. Returns this document if nothing changes. */
     public ConfigDocument withStoreLimits(Map<Long, StoreLimit> limits) {
-        Object before = Objects.requireNonNullElse(stored(SCHEDULE, STORE_LIMIT), Map.of());
+        Object before = Objects.requireNonNullElse(stored(STORE_LIMIT.names()), Map.of());
         Map<String, Object> all = new TreeMap<>(object(before));
         limits.forEach(
                 (storeId, limit) ->
                         all.compute(
                                 Long.toUnsignedString(storeId),
-                                (id, old) -> limit == null ? null : json(limit)));
+                                (id, old) -> limit == null ? null : checked(limit)));
         // Compared as JSON, because a rate of 15.0 is parsed back as a Long.
         boolean unchanged = JsonTree.encode(all).equals(JsonTree.encode(before));
-        return unchanged ? this : put(all, SCHEDULE, STORE_LIMIT);
+        return unchanged ? this : put(all, STORE_LIMIT.names());
     }
 
-    private static Map<String, Object> json(StoreLimit limit) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(ADD_PEER, limit.addPeer());
-        fields.put(REMOVE_PEER, limit.removePeer());
+    private static Map<String, Object> checked(StoreLimit limit) {
+        Map<String, Object> fields = limit.toJson();
         fields.forEach(ValueRange.STORE_RATE::check);
         return fields;
     }

@@ -14,7 +14,7 @@ import org.pdtoolkit.wire.Refusal;
 final class RangeRefusals {
     private RangeRefusals() {}
 
-    static void check(Row row, Object value) {
+    static void check(Row<?> row, Object value) {
         if (!row.range().contains(value)) {
             refuseAsPd(row.path().substring(row.path().indexOf('.') + 1), value);
             row.range().check(row.path(), value);

@@ -11,12 +11,11 @@ import org.pdtoolkit.wire.JsonTree;
 
 /** The setting {@code schedule.schedulers-v2}: which schedulers run, with what arguments. */
 public final class SchedulerList {
-    public static final String[] PATH = {"schedule", "schedulers-v2"};
 
     private SchedulerList() {}
 
     /** In the form of {@link JsonTree}. */
-    public static Object toJson(List<Schedulers.Entry> entries) {
+    static Object toJson(List<Schedulers.Entry> entries) {
         List<Object> list = new ArrayList<>();
         for (Schedulers.Entry entry : entries) {
             Map<String, Object> fields = new LinkedHashMap<>();
@@ -34,7 +33,10 @@ public final class SchedulerList {
      * list does not name them: one that was removed is in it, as disabled.
      */
     public static List<Schedulers.Entry> of(ConfigDocument config) {
-        List<Schedulers.Entry> entries = ofJson(config.get(PATH));
+        List<Schedulers.Entry> entries =
+                config.isSet(ScheduleRows.SCHEDULERS_V2)
+                        ? config.get(ScheduleRows.SCHEDULERS_V2)
+                        : new ArrayList<>();
         Set<String> named = new HashSet<>();
         entries.forEach(entry -> named.add(entry.type()));
         if (!named.isEmpty()) {
@@ -48,7 +50,7 @@ public final class SchedulerList {
     /**
      * @throws IllegalArgumentException it is no such list
      */
-    public static List<Schedulers.Entry> ofJson(Object json) {
+    static List<Schedulers.Entry> ofJson(Object json) {
         List<Schedulers.Entry> entries = new ArrayList<>();
         if (json == null) {
             return entries;

@@ -6,8 +6,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
@@ -34,12 +32,12 @@ public final class StoreLimitConfig {
     private final StoreLimit defaultLimit;
 
     public StoreLimitConfig(ConfigDocument config) {
-        Settings settings = config.settings();
+
         this.config = config;
         this.defaultLimit =
                 new StoreLimit(
-                        settings.ratio(Setting.DEFAULT_ADD_PEER_LIMIT),
-                        settings.ratio(Setting.DEFAULT_REMOVE_PEER_LIMIT));
+                        config.get(ScheduleRows.DEFAULT_ADD_PEER_LIMIT),
+                        config.get(ScheduleRows.DEFAULT_REMOVE_PEER_LIMIT));
     }
 
     public StoreLimit defaultLimit() {

@@ -1,6 +1,5 @@
 package org.pdtoolkit.cluster.record;
 
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -40,84 +39,39 @@ public record ValueRange(
     /** The leader weight or region weight of a store. */
     public static final ValueRange STORE_WEIGHT = number("0", "1e12");
 
-    /** Ranges that {@link ConfigTable} refers to by name. */
-    private static final Map<String, ValueRange> NAMED =
-            Map.ofEntries(
-                    Map.entry("bool", only("true or false", Boolean.class::isInstance)),
-                    Map.entry("switch", quotedBoolean()),
-                    Map.entry("rate", STORE_RATE),
-                    Map.entry(
-                            "short",
-                            string("at most " + STRING_CHARS_MAX + " characters", any -> true)),
-                    Map.entry("mode", string("majority or dr-auto-sync", MODE.asMatchPredicate())),
-                    Map.entry(
-                            "version",
-                            string("a version such as 8.5.0", parses(StoreVersion::parse))),
-                    Map.entry(
-                            "label-key",
-                            string(
-                                    "empty or a label key: " + LABEL,
-                                    key -> key.isEmpty() || LabelFormat.isKey(key))),
-                    Map.entry(
-                            "label-value", string("a label value: " + LABEL, LabelFormat::isValue)),
-                    Map.entry(
-                            "label-keys",
-                            string(
-                                    "at most " + LABELS_MAX + " label keys: " + LABEL,
-                                    ValueRange::areLabelKeys)),
-                    Map.entry(
-                            "labels",
-                            list(
-                                    "a list of labels whose key and value have " + LABEL,
-                                    ValueRange::isLabel)),
-                    Map.entry(
-                            "keyspaces",
-                            list(
-                                    "a list of names with 1 to 20 letters, digits, - and _",
-                                    name ->
-                                            name instanceof String text
-                                                    && KEYSPACE_NAME.matcher(text).matches())),
-                    Map.entry(
-                            "schedulers",
-                            list(
-                                    "a list of schedulers of the types " + schedulerTypes(),
-                                    ValueRange::isScheduler)),
-                    Map.entry(
-                            "groups",
-                            map(
-                                    "non-empty addresses by non-empty ids without a slash",
-                                    (id, addresses) ->
-                                            isMetaServiceGroup(id, addresses) ? addresses : null)),
-                    Map.entry(
-                            "store-limits",
-                            map(
-                                    "add-peer and remove-peer by store id, each "
-                                            + STORE_RATE.description,
-                                    ValueRange::nearestStoreLimit)));
-
-    /**
-     * Parses the range column of {@link ConfigTable}: {@code min..max}, {@code word|word} or a
-     * name.
-     *
-     * @throws IllegalArgumentException if the column is none of these
-     */
-    static ValueRange parse(String type, String range) {
-        String[] bounds = range.split("\\.\\.");
-        if (bounds.length == 2) {
-            return switch (type) {
-                case "time" -> duration(bounds[0], bounds[1]);
-                case "float64" -> number(bounds[0], bounds[1]);
-                default -> whole(bound(bounds[0]), bound(bounds[1]));
-            };
-        }
-        if (range.contains("|")) {
-            return words(List.of(range.split("\\|")));
-        }
-        if (!NAMED.containsKey(range)) {
-            throw new IllegalArgumentException("unknown range " + range);
-        }
-        return NAMED.get(range);
-    }
+    static final ValueRange NON_NEGATIVE = whole(0, Long.MAX_VALUE);
+    static final ValueRange ANY_DURATION = duration("0s", "2000000h");
+    static final ValueRange BOOLEAN = only("true or false", Boolean.class::isInstance);
+    static final ValueRange QUOTED_BOOLEAN = quotedBoolean();
+    static final ValueRange SHORT_STRING =
+            string("at most " + STRING_CHARS_MAX + " characters", any -> true);
+    static final ValueRange REPLICATION_MODE_NAME =
+            string("majority or dr-auto-sync", MODE.asMatchPredicate());
+    static final ValueRange VERSION =
+            string("a version such as 8.5.0", parses(StoreVersion::parse));
+    static final ValueRange LABEL_KEY =
+            string(
+                    "empty or a label key: " + LABEL,
+                    key -> key.isEmpty() || LabelFormat.isKey(key));
+    static final ValueRange LABEL_VALUE = string("a label value: " + LABEL, LabelFormat::isValue);
+    static final ValueRange LABEL_KEYS =
+            string("at most " + LABELS_MAX + " label keys: " + LABEL, ValueRange::areLabelKeys);
+    static final ValueRange STORE_LABELS =
+            list("a list of labels whose key and value have " + LABEL, ValueRange::isLabel);
+    static final ValueRange KEYSPACE_NAMES =
+            list(
+                    "a list of names with 1 to 20 letters, digits, - and _",
+                    name -> name instanceof String text && KEYSPACE_NAME.matcher(text).matches());
+    static final ValueRange SCHEDULER_LIST =
+            list("a list of schedulers of the types " + schedulerTypes(), ValueRange::isScheduler);
+    static final ValueRange GROUP_ADDRESSES =
+            map(
+                    "non-empty addresses by non-empty ids without a slash",
+                    (id, addresses) -> isMetaServiceGroup(id, addresses) ? addresses : null);
+    static final ValueRange STORE_LIMITS =
+            map(
+                    "add-peer and remove-peer by store id, each " + STORE_RATE.description,
+                    ValueRange::nearestStoreLimit);
 
     public boolean contains(Object value) {
         return test.test(value);
@@ -156,10 +110,6 @@ public record ValueRange(
                                 : null);
     }
 
-    private static long bound(String text) {
-        return text.equals("max") ? Long.MAX_VALUE : new BigDecimal(text).longValueExact();
-    }
-
     /** Numbers between two inclusive bounds, which are given in decimal. */
     public static ValueRange number(String from, String to) {
         double min = Double.parseDouble(from);
@@ -176,7 +126,7 @@ public record ValueRange(
                                 : null);
     }
 
-    private static ValueRange duration(String from, String to) {
+    static ValueRange duration(String from, String to) {
         long min = GoDuration.parseNanos(from);
         long max = GoDuration.parseNanos(to);
         Predicate<Object> readable = string("", parses(GoDuration::parseNanos)).test;
@@ -194,7 +144,8 @@ public record ValueRange(
     }
 
     /** An unknown word counts as the first one. */
-    private static ValueRange words(List<String> words) {
+    static ValueRange words(String... allowed) {
+        List<String> words = List.of(allowed);
         return new ValueRange(
                 "one of " + String.join(", ", words),
                 value -> value != null && words.contains(value),

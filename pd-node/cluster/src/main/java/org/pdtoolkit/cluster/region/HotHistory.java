@@ -25,6 +25,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PdScheduling;
@@ -76,9 +77,7 @@ public final class HotHistory {
     public void tick() {
         long now = unixMillis.getAsLong();
         long interval =
-                ConfigDocument.of(cluster.records())
-                        .settings()
-                        .millis(Setting.HOT_REGIONS_WRITE_INTERVAL);
+                ConfigDocument.of(cluster.records()).get(ScheduleRows.HOT_REGIONS_WRITE_INTERVAL);
         if (now - writtenMillis < interval) {
             return;
         }

@@ -2,7 +2,7 @@ package org.pdtoolkit.cluster.replication;
 
 import java.util.Locale;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.SettingForm;
+import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.replication.DrPlaces;
 
@@ -14,37 +14,21 @@ import org.pdtoolkit.schedule.replication.DrPlaces;
  * @param pauseSplits whether no region is split while the places differ
  */
 record ReplicationSettings(boolean drAutoSync, String name, DrPlaces places, boolean pauseSplits) {
-    private static final String SECTION = "replication-mode";
+
     private static final String DR = "dr-auto-sync";
-    private static final long WAIT_STORE_MILLIS = 60_000;
 
     static ReplicationSettings of(Records records) {
         ConfigDocument config = ConfigDocument.of(records);
-        String name = text(config, "majority", SECTION, SECTION);
+        String name = config.get(ReplicationRows.REPLICATION_MODE);
         return new ReplicationSettings(
                 name.toLowerCase(Locale.ROOT).replace('_', '-').equals(DR),
                 name,
                 new DrPlaces(
-                        text(config, "", SECTION, DR, "label-key"),
-                        text(config, "", SECTION, DR, "primary"),
-                        text(config, "", SECTION, DR, "dr"),
-                        millis(config, WAIT_STORE_MILLIS, "wait-store-timeout"),
-                        millis(config, 0, "wait-recover-timeout")),
-                text(config, "false", SECTION, DR, "pause-region-split").equals("true"));
-    }
-
-    private static String text(ConfigDocument config, String standard, String... path) {
-        Object value = config.get(path);
-        return value == null ? standard : value.toString();
-    }
-
-    private static long millis(ConfigDocument config, long standard, String name) {
-        try {
-            return config.get(SECTION, DR, name) instanceof String text
-                    ? SettingForm.millis(text)
-                    : standard;
-        } catch (IllegalArgumentException e) {
-            return standard;
-        }
+                        config.get(ReplicationRows.DR_LABEL_KEY),
+                        config.get(ReplicationRows.PRIMARY_SITE),
+                        config.get(ReplicationRows.DR_SITE),
+                        config.get(ReplicationRows.DR_WAIT_STORE_TIMEOUT),
+                        config.get(ReplicationRows.DR_WAIT_RECOVER_TIMEOUT)),
+                config.get(ReplicationRows.DR_PAUSE_REGION_SPLIT));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -71,7 +72,7 @@ public final class RuleRequests {
         }
         if (wanted != replicas) {
             ConfigDocument config = ConfigDocument.of(cluster.records());
-            writes.put(Records.CONFIG, config.with(Setting.MAX_REPLICAS, wanted).encode());
+            writes.put(Records.CONFIG, config.with(ReplicationRows.MAX_REPLICAS, wanted).encode());
         }
         return change(state, change -> checked.forEach(change::set), writes);
     }

@@ -1,10 +1,17 @@
 package org.pdtoolkit.cluster.settings;
 
+import static org.pdtoolkit.cluster.record.KeyspaceRows.CHECK_REGION_SPLIT_INTERVAL;
+import static org.pdtoolkit.cluster.record.KeyspaceRows.WAIT_REGION_SPLIT_TIMEOUT;
+import static org.pdtoolkit.cluster.record.ReplicationRows.ISOLATION_LEVEL;
+import static org.pdtoolkit.cluster.record.ReplicationRows.LOCATION_LABELS;
+import static org.pdtoolkit.cluster.record.ScheduleRows.HIGH_SPACE_RATIO;
+import static org.pdtoolkit.cluster.record.ScheduleRows.LOW_SPACE_RATIO;
+
 import java.util.Arrays;
-import java.util.List;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.ScheduleRows;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
@@ -16,46 +23,29 @@ public final class ConfigChecks {
     /** Leaves room in the record for the limits of stores that join later. */
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
-    /** What PD refuses once it is set. */
-    private static final List<String> DEPRECATED =
-            List.of(
-                    "disable-raft-learner",
-                    "disable-remove-down-replica",
-                    "disable-replace-offline-replica",
-                    "disable-make-up-replica",
-                    "disable-remove-extra-replica",
-                    "disable-location-replacement",
-                    "store-balance-rate");
-
     private ConfigChecks() {}
 
     /**
      * @throws Refusal if the changed settings contradict each other
      */
     public static void check(ConfigDocument before, ConfigDocument after) {
-        Settings settings = after.settings();
-        if (changed(before, after, "schedule", "low-space-ratio", "high-space-ratio")
-                && settings.ratio(Setting.LOW_SPACE_RATIO)
-                        <= settings.ratio(Setting.HIGH_SPACE_RATIO)) {
+        if (changed(before, after, LOW_SPACE_RATIO, HIGH_SPACE_RATIO)
+                && after.get(LOW_SPACE_RATIO) <= after.get(HIGH_SPACE_RATIO)) {
             throw new Refusal(ConfigErrors.SPACE_RATIOS);
         }
-        for (String name : DEPRECATED) {
-            if (changed(before, after, "schedule", name)
-                    && ConfigView.section(after, "schedule").containsKey(name)) {
-                throw new Refusal(ConfigErrors.DEPRECATED, name);
+        for (Row<?> row : ScheduleRows.DEPRECATED) {
+            if (changed(before, after, row) && changed(ConfigDocument.EMPTY, after, row)) {
+                throw new Refusal(ConfigErrors.DEPRECATED, row.name());
             }
         }
-        String level = settings.text(Setting.ISOLATION_LEVEL);
-        if (changed(before, after, "replication", "location-labels", "isolation-level")
+        String level = after.get(ISOLATION_LEVEL);
+        if (changed(before, after, LOCATION_LABELS, ISOLATION_LEVEL)
                 && !level.isEmpty()
-                && !settings.words(Setting.LOCATION_LABELS).contains(level)) {
+                && !after.get(LOCATION_LABELS).contains(level)) {
             throw new Refusal(ConfigErrors.ISOLATION_LEVEL);
         }
-        String interval = "check-region-split-interval";
-        String timeout = "wait-region-split-timeout";
-        if (changed(before, after, "keyspace", interval, timeout)
-                && ConfigView.millis(after, "keyspace", interval)
-                        >= ConfigView.millis(after, "keyspace", timeout)) {
+        if (changed(before, after, CHECK_REGION_SPLIT_INTERVAL, WAIT_REGION_SPLIT_TIMEOUT)
+                && after.get(CHECK_REGION_SPLIT_INTERVAL) >= after.get(WAIT_REGION_SPLIT_TIMEOUT)) {
             throw new Refusal(ConfigErrors.SPLIT_WAIT);
         }
         int bytes = after.encode().size();
@@ -67,15 +57,14 @@ public final class ConfigChecks {
     /** Like {@link #check}, and refuses settings that only the configuration file can set. */
     static void checkRequest(ConfigDocument before, ConfigDocument after) {
         check(before, after);
-        String fixed = "enable-resource-manager-fallback";
-        if (changed(before, after, "micro-service", fixed)) {
-            throw new Refusal(ConfigErrors.NOT_WHILE_RUNNING, fixed);
+        Row<Boolean> fixed = ServerRows.ENABLE_RESOURCE_MANAGER_FALLBACK;
+        if (changed(before, after, fixed)) {
+            throw new Refusal(ConfigErrors.NOT_WHILE_RUNNING, fixed.name());
         }
     }
 
-    private static boolean changed(
-            ConfigDocument before, ConfigDocument after, String section, String... names) {
-        return Arrays.stream(names)
-                .anyMatch(name -> ConfigEdit.changed(before, after, section, name));
+    private static boolean changed(ConfigDocument before, ConfigDocument after, Row<?>... rows) {
+        return Arrays.stream(rows)
+                .anyMatch(row -> !ConfigEdit.same(before.json(row), after.json(row)));
     }
 }

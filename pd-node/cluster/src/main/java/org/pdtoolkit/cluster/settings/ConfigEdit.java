@@ -1,14 +1,20 @@
 package org.pdtoolkit.cluster.settings;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Entry;
 import org.pdtoolkit.cluster.record.ConfigTable.Group;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.ServerRows;
+import org.pdtoolkit.cluster.record.ValueForm;
+import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
@@ -68,11 +74,11 @@ public final class ConfigEdit {
      *
      * @return the same document if nothing changes
      */
-    public static ConfigDocument set(ConfigDocument config, Row row, Object json) {
-        Object old = config.value(row);
-        Object read = ValueForm.of(row.type()).read(json, row.field(), old);
+    public static ConfigDocument set(ConfigDocument config, Row<?> row, Object json) {
+        Object old = config.json(row);
+        Object read = row.type().form().read(json, row.field(), old);
         boolean corrects = json != null && config.needsCorrection(row);
-        return same(old, read) && !corrects ? config : config.with(read, row.names());
+        return same(old, read) && !corrects ? config : config.withJson(row, read);
     }
 
     private static ConfigDocument merge(ConfigDocument from, Group group, Map<?, ?> values) {
@@ -80,7 +86,7 @@ public final class ConfigEdit {
         for (Map.Entry<?, ?> given : values.entrySet()) {
             Entry entry = group.entries().get(known(group, (String) given.getKey()));
             Object value = given.getValue();
-            if (entry instanceof Row row) {
+            if (entry instanceof Row<?> row) {
                 config = set(config, row, value);
             } else if (entry instanceof Group part && value != null) {
                 if (!(value instanceof Map<?, ?> fields)) {
@@ -116,8 +122,36 @@ public final class ConfigEdit {
                 : Objects.equals(old, read);
     }
 
-    /** Whether any setting of a section is another one now. */
-    static boolean changed(ConfigDocument before, ConfigDocument after, String... path) {
-        return !Objects.equals(before.get(path), after.get(path));
+    /**
+     * Adds a label to a label property, or removes it.
+     *
+     * @throws Refusal if a label is added to an unknown property, or is malformed
+     */
+    public static ConfigDocument labelProperty(
+            ConfigDocument config, String type, String key, String value, boolean add) {
+        Row<List<String>> row = ServerRows.REJECT_LEADER_LABELS;
+        boolean known = type.equals(row.name());
+        if (add && !known) {
+            throw new Refusal(
+                    ConfigErrors.OUT_OF_RANGE, "type", ValueRange.shown(type), row.name());
+        }
+        Map<String, Object> label = new LinkedHashMap<>();
+        label.put("key", key);
+        label.put("value", value);
+        Map<String, Object> properties = ConfigView.labelProperties(config);
+        List<Object> labels =
+                new ArrayList<>(
+                        properties.get(type) instanceof List<?> stored ? stored : List.of());
+        if (!add) {
+            labels.remove(label);
+        } else if (!labels.contains(label)) {
+            labels.add(label);
+        }
+        if (known) {
+            return config.withJson(row, labels.isEmpty() ? null : labels);
+        }
+        // Earlier releases accepted any type, so such a property can still be deleted.
+        properties.compute(type, (name, old) -> labels.isEmpty() ? null : labels);
+        return config.withSection(ConfigView.LABEL_PROPERTY, properties);
     }
 }

@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.wire.ConfigErrors;
@@ -231,10 +233,9 @@ public final class ConfigItems {
     }
 
     private ConfigDocument withDashboard(ConfigDocument before, ConfigDocument after) {
-        String[] path = {"pd-server", "dashboard-address"};
-        if (!(after.get(path) instanceof String address)
-                || DASHBOARDS.contains(address)
-                || address.equals(before.get(path))) {
+        String address = after.get(ServerRows.DASHBOARD_ADDRESS);
+        if (DASHBOARDS.contains(address)
+                || address.equals(before.get(ServerRows.DASHBOARD_ADDRESS))) {
             return after;
         }
         checkDashboard(address);

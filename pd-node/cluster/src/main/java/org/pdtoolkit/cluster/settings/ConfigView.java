@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.settings;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -8,7 +9,8 @@ import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Entry;
 import org.pdtoolkit.cluster.record.ConfigTable.Group;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
-import org.pdtoolkit.cluster.record.SettingForm;
+import org.pdtoolkit.cluster.record.ScheduleRows;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -16,7 +18,7 @@ import org.pdtoolkit.wire.JsonTree;
  * form of {@link JsonTree}.
  */
 public final class ConfigView {
-    private static final String KEYS = "max-merge-region-keys";
+    static final String LABEL_PROPERTY = "label-property";
 
     /** So many keys count as a MiB where the setting for keys is 0. */
     private static final long KEYS_PER_MIB = 10_000;
@@ -26,8 +28,10 @@ public final class ConfigView {
     /** The section {@code schedule}, with what an unset number of keys stands for. */
     public static Map<String, Object> schedule(ConfigDocument config) {
         Map<String, Object> shown = section(config, "schedule");
-        if (shown.get(KEYS).equals(0L)) {
-            shown.put(KEYS, (Long) shown.get("max-merge-region-size") * KEYS_PER_MIB);
+        if (config.get(ScheduleRows.MAX_MERGE_REGION_KEYS) == 0) {
+            shown.put(
+                    ScheduleRows.MAX_MERGE_REGION_KEYS.name(),
+                    config.get(ScheduleRows.MAX_MERGE_REGION_SIZE) * KEYS_PER_MIB);
         }
         return shown;
     }
@@ -39,23 +43,14 @@ public final class ConfigView {
         return shown(ConfigTable.section(name), config);
     }
 
-    /**
-     * A setting that is a duration.
-     *
-     * @param name within the section
-     */
-    public static long millis(ConfigDocument config, String section, String name) {
-        return SettingForm.millis((String) config.value(ConfigTable.row(section + "." + name)));
-    }
-
     private static Map<String, Object> shown(Group group, ConfigDocument config) {
         Map<String, Object> shown = new LinkedHashMap<>();
         for (Map.Entry<String, Entry> entry : group.entries().entrySet()) {
             if (entry.getValue() instanceof Group part) {
                 shown.put(entry.getKey(), shown(part, config));
-            } else if (entry.getValue() instanceof Row row) {
-                Object value = config.value(row);
-                if (!row.shownIfSet() || !value.equals(row.standard())) {
+            } else if (entry.getValue() instanceof Row<?> row) {
+                Object value = config.json(row);
+                if (!row.shownIfSet() || !value.equals(row.defaultJson())) {
                     shown.put(entry.getKey(), value);
                 }
             }
@@ -66,11 +61,11 @@ public final class ConfigView {
     /** Stores with certain labels that are treated in a certain way, by the name of that way. */
     public static Map<String, Object> labelProperties(ConfigDocument config) {
         Map<String, Object> shown = new TreeMap<>();
-        if (config.get("label-property") instanceof Map<?, ?> properties) {
-            for (Object type : properties.keySet()) {
-                shown.put((String) type, config.get("label-property", (String) type));
-            }
+        if (config.section(LABEL_PROPERTY) instanceof Map<?, ?> properties) {
+            properties.forEach((type, labels) -> shown.put((String) type, labels));
         }
+        Row<List<String>> known = ServerRows.REJECT_LEADER_LABELS;
+        shown.computeIfPresent(known.name(), (type, stored) -> config.json(known));
         return shown;
     }
 }

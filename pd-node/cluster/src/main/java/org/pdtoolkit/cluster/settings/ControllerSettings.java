@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.kv.Compare;

@@ -3,10 +3,12 @@ package org.pdtoolkit.cluster.settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.rule.RuleRecords;
@@ -202,7 +204,10 @@ public final class ReplicatedConfig {
                                 return CompletableFuture.completedFuture(true);
                             }
                             ConfigChecks.checkRequest(before, after);
-                            if (attempts == 0 || ConfigEdit.changed(before, after, "replication")) {
+                            if (attempts == 0
+                                    || !Objects.equals(
+                                            before.section("replication"),
+                                            after.section("replication"))) {
                                 throw reason;
                             }
                             long seen = found.first() == null ? 0 : found.first().modRevision();

@@ -15,7 +15,6 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.SalvagedJson;
-import org.pdtoolkit.cluster.record.SettingForm;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -212,7 +211,7 @@ public final class TemporarySettings implements RecordReader {
         return Optional.ofNullable(parsed(setting, stored))
                 .filter(json -> SUPPORTED.contains(setting))
                 .filter(ConfigTable.row(setting.path()).range()::contains)
-                .map(json -> SettingForm.ofJson(setting, json));
+                .map(json -> ConfigTable.row(setting.path()).type().fromJson().apply(json));
     }
 
     /**

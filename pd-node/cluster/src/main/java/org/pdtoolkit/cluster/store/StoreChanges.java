@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -270,8 +271,10 @@ public final class StoreChanges {
         StoreLimit byDefault = limit.instead(before.defaultLimit());
         StoreLimitConfig after =
                 new StoreLimitConfig(
-                        config.with(Setting.DEFAULT_ADD_PEER_LIMIT, byDefault.addPeer())
-                                .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, byDefault.removePeer()));
+                        config.with(ScheduleRows.DEFAULT_ADD_PEER_LIMIT, byDefault.addPeer())
+                                .with(
+                                        ScheduleRows.DEFAULT_REMOVE_PEER_LIMIT,
+                                        byDefault.removePeer()));
         List<StoreInfo> limited =
                 stores.all().stream()
                         .map(StoreRecords::info)
@@ -286,7 +289,7 @@ public final class StoreChanges {
         ConfigDocument config =
                 new StoreLimitConfig(ConfigDocument.of(cluster.records()))
                         .expanded(stores.all().stream().map(StoreRecords::info).toList());
-        Map<Long, StoreLimit> limits = config.storeLimits();
+        Map<Long, StoreLimit> limits = config.get(ScheduleRows.STORE_LIMIT);
         limits.keySet()
                 .removeIf(id -> !includeTombstones && (!stores.knows(id) || stores.removed(id)));
         return limits;

@@ -26,7 +26,7 @@ public final class StoreConfigRecords implements RecordReader {
 
     /** Returns the defaults for an invalid section; the next successful sync replaces it. */
     public static StoreConfig stored(ConfigDocument config) {
-        Object section = config.get(StoreConfigJson.SECTION);
+        Object section = config.section(StoreConfigJson.SECTION);
         try {
             return section == null ? StoreConfig.DEFAULT : StoreConfigJson.parse(section);
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.record;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -22,18 +24,33 @@ class ConfigDocumentTest {
     @ParameterizedTest
     @EnumSource
     void everySettingComesBackAsItWasWritten(Setting setting) {
-        ConfigDocument written = ConfigDocument.of(Records.NONE).with(setting, setting.standard());
+        Row<?> row = ConfigTable.row(setting.path());
+        ConfigDocument written = withDefault(row);
         Settings read = document(written.encode().toUtf8()).settings();
         assertEquals(setting.standard(), read.get(setting));
+    }
+
+    private static <T> ConfigDocument withDefault(Row<T> row) {
+        return ConfigDocument.EMPTY.with(row, ConfigDocument.EMPTY.get(row));
+    }
+
+    @Test
+    void everyRowHasHelpAndATypeThatRoundTrips() {
+        for (Row<?> row : ConfigTable.rows()) {
+            ConfigDocument read = ConfigDocument.of(withDefault(row).encode());
+            assertEquals(ConfigDocument.EMPTY.get(row), read.get(row), row.path());
+            assertEquals(List.of(), read.problems(), row.path());
+            assertTrue(row.help().endsWith("."), row.path());
+        }
     }
 
     @Test
     void settingsStandAsPdWritesThem() {
         ConfigDocument document =
                 document("{\"later\":[1.5,null],\"schedule\":{\"x\":18446744073709551615}}")
-                        .with(Setting.SPLIT_MERGE_INTERVAL, 3_600_000L)
-                        .with(Setting.HALT_SCHEDULING, true)
-                        .with(Setting.LOCATION_LABELS, List.of("zone", "host"))
+                        .with(ScheduleRows.SPLIT_MERGE_INTERVAL, 3_600_000L)
+                        .with(ScheduleRows.HALT_SCHEDULING, true)
+                        .with(ReplicationRows.LOCATION_LABELS, List.of("zone", "host"))
                         .withStoreLimit(1, new ConfigDocument.StoreLimit(15, 7.5));
         assertEquals(
                 "{\"later\":[1.5,null],\"schedule\":{\"x\":18446744073709551615,"

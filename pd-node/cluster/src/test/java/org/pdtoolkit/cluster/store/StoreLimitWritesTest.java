@@ -12,11 +12,11 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Records;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -81,7 +81,7 @@ class StoreLimitWritesTest {
     void aNewDefaultAppliesOnlyToStoresThatJoinLater() {
         put(1, "tikv");
         put(2, "tiflash");
-        config.change(document -> document.with(Setting.DEFAULT_ADD_PEER_LIMIT, 40.0)).join();
+        config.change(document -> document.with(ScheduleRows.DEFAULT_ADD_PEER_LIMIT, 40.0)).join();
         put(3, "tikv");
 
         assertLimit(1, 15, 15);
@@ -94,7 +94,7 @@ class StoreLimitWritesTest {
         assertLimit(2, 50, 30);
         assertEquals(
                 Map.of(2L, new StoreLimit(50, 30)),
-                ConfigDocument.of(cluster.records()).storeLimits());
+                ConfigDocument.of(cluster.records()).get(ScheduleRows.STORE_LIMIT));
     }
 
     @Test
@@ -136,6 +136,6 @@ class StoreLimitWritesTest {
         assertLimit(3, 7, 8);
         assertEquals(
                 Map.of(3L, new StoreLimit(7, 8)),
-                ConfigDocument.of(cluster.records()).storeLimits());
+                ConfigDocument.of(cluster.records()).get(ScheduleRows.STORE_LIMIT));
     }
 }

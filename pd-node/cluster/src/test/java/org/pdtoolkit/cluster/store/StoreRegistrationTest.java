@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Records;
@@ -138,8 +139,8 @@ class StoreRegistrationTest {
     void strictLabelsAreThoseOfTheSettings() {
         ConfigDocument strict =
                 ConfigDocument.of(Records.NONE)
-                        .with(Setting.STRICTLY_MATCH_LABEL, true)
-                        .with(Setting.LOCATION_LABELS, java.util.List.of("zone", "host"));
+                        .with(ReplicationRows.STRICTLY_MATCH_LABEL, true)
+                        .with(ReplicationRows.LOCATION_LABELS, java.util.List.of("zone", "host"));
         cluster.with(Records.CONFIG, strict.encode());
         assertEquals(
                 "label configuration is incorrect, need to specify the key: host ",

@@ -15,7 +15,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.SchedulerList;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.store.StoreConfigJson;
 import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.kv.KvException;
@@ -26,7 +26,6 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreConfig;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.schedule.store.Store;
@@ -130,7 +129,7 @@ public final class StoreConfigSync implements AutoCloseable {
         return cluster.change(
                 state -> {
                     ConfigDocument config = ConfigDocument.of(cluster.records());
-                    if (section.equals(config.get(StoreConfigJson.SECTION))) {
+                    if (section.equals(config.section(StoreConfigJson.SECTION))) {
                         return Change.none(null);
                     }
                     Change.Writes writes = new Change.Writes();
@@ -138,7 +137,8 @@ public final class StoreConfigSync implements AutoCloseable {
                         config = withRaftKv2Defaults(config, state.schedulers(), writes);
                     }
                     writes.put(
-                            Records.CONFIG, config.with(section, StoreConfigJson.SECTION).encode());
+                            Records.CONFIG,
+                            config.withSection(StoreConfigJson.SECTION, section).encode());
                     return writes.then(
                             saved -> {
                                 LOG.info(
@@ -153,13 +153,13 @@ public final class StoreConfigSync implements AutoCloseable {
     /** As in PD, the raft-kv2 engine switches to store limit v2 and adds evict-slow-trend. */
     private static ConfigDocument withRaftKv2Defaults(
             ConfigDocument config, Schedulers schedulers, Change.Writes writes) {
-        ConfigDocument changed = config.with(Setting.STORE_LIMIT_VERSION, "v2");
+        ConfigDocument changed = config.with(ScheduleRows.STORE_LIMIT_VERSION, "v2");
         if (schedulers.names().contains(SchedulerType.EVICT_SLOW_TREND.text())) {
             return changed;
         }
         Schedulers.Changes added = schedulers.add(SchedulerType.EVICT_SLOW_TREND, List.of());
         SchedulerRecords.writes(added.configs(), writes);
-        return changed.with(SchedulerList.toJson(added.list()), "schedule", "schedulers-v2");
+        return changed.with(ScheduleRows.SCHEDULERS_V2, added.list());
     }
 
     private void finished(StoreInfo store, Throwable failure) {

@@ -7,15 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.KeyspaceRows;
+import org.pdtoolkit.cluster.record.ReplicationRows;
+import org.pdtoolkit.cluster.record.ScheduleRows;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.cluster.record.ValueRange;
-import org.pdtoolkit.cluster.settings.BadValue;
 import org.pdtoolkit.cluster.settings.ConfigChecks;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
 import org.pdtoolkit.cluster.settings.ConfigItems;
-import org.pdtoolkit.cluster.settings.ValueForm;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.Suggestion;
@@ -30,32 +33,32 @@ import org.pdtoolkit.wire.Refusal;
  */
 public final class FileSettings {
     private static final String SCHEDULERS = "schedule.schedulers";
-    private static final String BALANCE_RATE = "schedule.store-balance-rate";
-    private static final String STORE_LIMIT = "schedule.store-limit";
-    private static final String GROUPS = "keyspace.meta-service-groups";
+    private static final String BALANCE_RATE = ScheduleRows.STORE_BALANCE_RATE.path();
+    private static final String STORE_LIMIT = ScheduleRows.STORE_LIMIT.path();
+    private static final String GROUPS = KeyspaceRows.META_SERVICE_GROUPS.path();
     private static final String DISABLE = "schedule.disable-";
 
     /** PD replaces a zero in these keys with the default. */
-    private static final Set<String> ZERO_MEANS_DEFAULT =
+    private static final Set<Row<?>> ZERO_MEANS_DEFAULT =
             Set.of(
-                    "schedule.split-merge-interval",
-                    "schedule.switch-witness-interval",
-                    "schedule.patrol-region-interval",
-                    "schedule.max-store-down-time",
-                    "schedule.hot-regions-write-interval",
-                    "schedule.low-space-ratio",
-                    "schedule.high-space-ratio",
-                    "replication.max-replicas",
-                    "pd-server.max-gap-reset-ts");
+                    ScheduleRows.SPLIT_MERGE_INTERVAL,
+                    ScheduleRows.SWITCH_WITNESS_INTERVAL,
+                    ScheduleRows.PATROL_REGION_INTERVAL,
+                    ScheduleRows.MAX_STORE_DOWN_TIME,
+                    ScheduleRows.HOT_REGIONS_WRITE_INTERVAL,
+                    ScheduleRows.LOW_SPACE_RATIO,
+                    ScheduleRows.HIGH_SPACE_RATIO,
+                    ReplicationRows.MAX_REPLICAS,
+                    ServerRows.MAX_GAP_RESET_TS);
 
     /** PD moves a number outside the range of these keys to the nearest bound. */
-    private static final Set<String> CLAMPED =
+    private static final Set<Row<?>> CLAMPED =
             Set.of(
-                    "pd-server.server-memory-limit",
-                    "pd-server.server-memory-limit-gc-trigger",
-                    "pd-server.gc-tuner-threshold");
+                    ServerRows.SERVER_MEMORY_LIMIT,
+                    ServerRows.SERVER_MEMORY_LIMIT_GC_TRIGGER,
+                    ServerRows.GC_TUNER_THRESHOLD);
 
-    private final List<Row> given = new ArrayList<>();
+    private final List<Row<?>> given = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private ConfigDocument document = ConfigDocument.EMPTY;
@@ -98,14 +101,14 @@ public final class FileSettings {
     /** Describes each setting of the file that has another value in {@code stored}. */
     List<String> differences(ConfigDocument stored) {
         return given.stream()
-                .filter(row -> !ConfigEdit.same(document.value(row), stored.value(row)))
+                .filter(row -> !ConfigEdit.same(document.json(row), stored.json(row)))
                 .map(
                         row ->
                                 "%s is %s in the file but %s in the cluster"
                                         .formatted(
                                                 row.path(),
-                                                ValueRange.shown(document.value(row)),
-                                                ValueRange.shown(stored.value(row))))
+                                                ValueRange.shown(document.json(row)),
+                                                ValueRange.shown(stored.json(row))))
                 .toList();
     }
 
@@ -117,12 +120,12 @@ public final class FileSettings {
         for (String key : keys.keySet()) {
             int dot = key.lastIndexOf('.');
             if (key.equals(SCHEDULERS)) {
-                values.put(SCHEDULERS + "-v2", knownSchedulers(values.remove(key)));
+                values.put(ScheduleRows.SCHEDULERS_V2.path(), knownSchedulers(values.remove(key)));
             } else if (key.equals(BALANCE_RATE)) {
                 Object rate = values.remove(key);
                 if (!isZero(rate)) {
-                    values.putIfAbsent("schedule.default-store-limit.add-peer", rate);
-                    values.putIfAbsent("schedule.default-store-limit.remove-peer", rate);
+                    values.putIfAbsent(ScheduleRows.DEFAULT_ADD_PEER_LIMIT.path(), rate);
+                    values.putIfAbsent(ScheduleRows.DEFAULT_REMOVE_PEER_LIMIT.path(), rate);
                 }
             } else if (key.startsWith(DISABLE) && ConfigTable.row(key) != null) {
                 invert(key, values);
@@ -186,24 +189,24 @@ public final class FileSettings {
     }
 
     private void apply(String key, Object value) {
-        Row row = ConfigTable.row(key);
+        Row<?> row = ConfigTable.row(key);
         if (row == null) {
             List<String> known = ConfigTable.rows().stream().map(Row::path).toList();
             warnings.add("unknown key " + key + Suggestion.of(key, known));
-        } else if (ZERO_MEANS_DEFAULT.contains(key) && isZero(value)) {
+        } else if (ZERO_MEANS_DEFAULT.contains(row) && isZero(value)) {
             warnings.add(
                     key
                             + " is 0, which in a file means the default, "
-                            + row.standard()
+                            + row.defaultJson()
                             + ", as in PD");
         } else if (value != null && !value.equals("")) {
             set(row, jsonForm(row, value));
         }
     }
 
-    private void set(Row row, Object json) {
+    private void set(Row<?> row, Object json) {
         try {
-            if (row.path().equals("pd-server.dashboard-address") && json instanceof String url) {
+            if (row.equals(ServerRows.DASHBOARD_ADDRESS) && json instanceof String url) {
                 ConfigItems.checkDashboard(url);
             }
             document = ConfigEdit.set(document, row, json);
@@ -221,21 +224,19 @@ public final class FileSettings {
      * The API quotes booleans and joins lists with commas; TOML has types for both. Templates quote
      * numbers.
      */
-    private Object jsonForm(Row row, Object value) {
-        if (CLAMPED.contains(row.path())
-                && value instanceof Number
-                && !row.range().contains(value)) {
+    private Object jsonForm(Row<?> row, Object value) {
+        if (CLAMPED.contains(row) && value instanceof Number && !row.range().contains(value)) {
             Object nearest = row.range().nearest().apply(value);
             warnings.add(row.range().violation(row.path(), value) + "; " + nearest + " is used");
             return nearest;
         }
-        return switch (ValueForm.of(row.type())) {
+        return switch (row.type().form()) {
             case SWITCH -> value instanceof Boolean ? value.toString() : value;
             case UINT64, INT64, INT, FLOAT64 ->
                     value instanceof String text && text.matches("\\d{1,19}(\\.\\d{1,19})?")
                             ? new BigDecimal(text)
                             : value;
-            case TIME -> value instanceof Number ? value.toString() : value;
+            case DURATION -> value instanceof Number ? value.toString() : value;
             case WORDS ->
                     value instanceof List<?> words
                             ? String.join(",", words.stream().map(String::valueOf).toList())

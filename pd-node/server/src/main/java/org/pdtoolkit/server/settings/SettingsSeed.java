@@ -13,6 +13,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
@@ -25,7 +26,6 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.Term;
-import org.pdtoolkit.schedule.option.Setting;
 
 /**
  * Stores the settings of the configuration file as those of a new cluster, before the leader
@@ -65,7 +65,8 @@ public final class SettingsSeed implements Duty {
 
         ConfigDocument withController() {
             String section = ControllerSettings.SECTION;
-            return document().with(ControllerSettings.document(controller).get(section), section);
+            return document()
+                    .withSection(section, ControllerSettings.document(controller).section(section));
         }
     }
 
@@ -80,7 +81,7 @@ public final class SettingsSeed implements Duty {
 
     /** Returns {@code max-replicas} of a cluster that this leader is about to bootstrap. */
     public int maxReplicas() {
-        return (int) initial.settings().count(Setting.MAX_REPLICAS);
+        return initial.get(ReplicationRows.MAX_REPLICAS).intValue();
     }
 
     @Override
@@ -131,7 +132,7 @@ public final class SettingsSeed implements Duty {
         }
         initial =
                 stored.isNew()
-                        ? file.document().with((Object) null, ControllerSettings.SECTION)
+                        ? file.document().withSection(ControllerSettings.SECTION, null)
                         : stored.document();
         Bytes record = initial.encode();
         if (!record.equals(stored.document().encode())) {

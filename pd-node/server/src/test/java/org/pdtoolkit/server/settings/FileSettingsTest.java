@@ -89,7 +89,7 @@ class FileSettingsTest {
     void aKeyMeansWhatItMeansToPd(String toml, String path, String json) throws IOException {
         assertEquals(
                 json,
-                JsonTree.encode(settings(toml).document().value(ConfigTable.row(path))).toUtf8());
+                JsonTree.encode(settings(toml).document().json(ConfigTable.row(path))).toUtf8());
     }
 
     @ParameterizedTest

@@ -21,6 +21,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
@@ -48,7 +49,7 @@ class SettingRangesTest {
         session.close();
     }
 
-    static Collection<Row> rows() {
+    static Collection<Row<?>> rows() {
         return ConfigTable.rows();
     }
 
@@ -79,8 +80,8 @@ class SettingRangesTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void aRangeHasTheDefaultAndNoExtreme(Row row) {
-        assertTrue(row.standard() == null || row.range().contains(row.standard()));
+    void aRangeHasTheDefaultAndNoExtreme(Row<?> row) {
+        assertTrue(row.defaultJson() == null || row.range().contains(row.defaultJson()));
         for (String json : EXTREMES) {
             assertFalse(row.range().contains(JsonTree.parse(Bytes.utf8(json))), json);
         }
@@ -88,7 +89,7 @@ class SettingRangesTest {
 
     @Test
     void noExtremeIsStored() {
-        for (Row row : rows()) {
+        for (Row<?> row : rows()) {
             List<String> names = List.of(row.names());
             for (String value : EXTREMES) {
                 List<String> requests = new ArrayList<>();
@@ -204,7 +205,7 @@ class SettingRangesTest {
 
     @Test
     void everyInvalidStoredValueIsReportedAndBlocksNoOtherChange() {
-        for (Row row : rows()) {
+        for (Row<?> row : rows()) {
             if (row.path().startsWith("controller.")) {
                 continue;
             }
@@ -244,7 +245,7 @@ class SettingRangesTest {
 
         assertEquals(
                 Map.of("2", Map.of("add-peer", 1e12, "remove-peer", 7L)),
-                ConfigDocument.of(session.cluster.records()).get("schedule", "store-limit"));
+                ConfigDocument.of(session.cluster.records()).json(ScheduleRows.STORE_LIMIT));
     }
 
     @ParameterizedTest

@@ -1,18 +1,13 @@
 package org.pdtoolkit.pdapi.http.settings;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.ConfigTable;
-import org.pdtoolkit.cluster.record.ValueRange;
-import org.pdtoolkit.cluster.settings.BadValue;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ConfigView;
@@ -191,34 +186,15 @@ public final class ConfigEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> setLabelProperty(HttpCall call, List<String> variables) {
         Map<String, String> input = JsonBody.texts(call);
         String action = input.getOrDefault("action", "");
-        Map<String, Object> label = new LinkedHashMap<>();
-        label.put("key", input.getOrDefault("label-key", ""));
-        label.put("value", input.getOrDefault("label-value", ""));
-        Consumer<List<Object>> edit =
-                switch (action) {
-                    case "set" ->
-                            labels -> {
-                                if (!labels.contains(label)) {
-                                    labels.add(label);
-                                }
-                            };
-                    case "delete" -> labels -> labels.remove(label);
-                    default -> throw new Refusal(ConfigErrors.LABEL_ACTION, action);
-                };
-        String type = input.getOrDefault("type", "");
-        if (action.equals("set") && ConfigTable.row("label-property." + type) == null) {
-            throw new Refusal(
-                    ConfigErrors.OUT_OF_RANGE, "type", ValueRange.shown(type), "reject-leader");
+        if (!action.equals("set") && !action.equals("delete")) {
+            throw new Refusal(ConfigErrors.LABEL_ACTION, action);
         }
+        String type = input.getOrDefault("type", "");
+        String key = input.getOrDefault("label-key", "");
+        String value = input.getOrDefault("label-value", "");
         return changed(
-                document -> {
-                    List<Object> labels = new ArrayList<>();
-                    if (document.get("label-property", type) instanceof List<?> known) {
-                        labels.addAll(known);
-                    }
-                    edit.accept(labels);
-                    return document.with(labels.isEmpty() ? null : labels, "label-property", type);
-                },
+                document ->
+                        ConfigEdit.labelProperty(document, type, key, value, action.equals("set")),
                 UPDATED);
     }
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreChanges.NewLimit;
@@ -23,7 +23,6 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -55,7 +54,7 @@ public final class LimitEndpoints implements HttpEndpoints {
 
     private void config(String attempt) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
-        String version = config.settings().text(Setting.STORE_LIMIT_VERSION);
+        String version = config.get(ScheduleRows.STORE_LIMIT_VERSION);
         if (!version.equals("v1")) {
             throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
         }
@@ -67,15 +66,8 @@ public final class LimitEndpoints implements HttpEndpoints {
         boolean removed = !asked.isEmpty() && GoNumbers.flag(asked);
         Map<String, Object> shown = new TreeMap<>();
         changes.limits(removed)
-                .forEach((id, limit) -> shown.put(Long.toUnsignedString(id), json(limit)));
+                .forEach((id, limit) -> shown.put(Long.toUnsignedString(id), limit.toJson()));
         return CompletableFuture.completedFuture(Replies.tree(200, shown));
-    }
-
-    private static Map<String, Object> json(StoreLimit limit) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put(ADD_PEER, limit.addPeer());
-        json.put(REMOVE_PEER, limit.removePeer());
-        return json;
     }
 
     private static void refuseTime(HttpCall call) {

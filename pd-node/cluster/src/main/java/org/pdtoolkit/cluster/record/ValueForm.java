@@ -1,14 +1,11 @@
-package org.pdtoolkit.cluster.settings;
+package org.pdtoolkit.cluster.record;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.cluster.record.ConfigTable;
-import org.pdtoolkit.cluster.record.SchedulerList;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -26,12 +23,12 @@ public enum ValueForm {
     BOOL("bool"),
     STRING("string"),
     /** A duration in Go's form. */
-    TIME(""),
+    DURATION(""),
     /** One text with commas between the words. */
     WORDS(""),
     STRINGS("[]string"),
     LABELS("[]config.StoreLabel"),
-    TEXTS("map[string]string"),
+    STRING_MAP("map[string]string"),
     /** Limits of single stores, by their ids. */
     LIMITS("map[uint64]config.StoreLimitConfig"),
     SCHEDULERS("config.SchedulerConfigs");
@@ -42,13 +39,6 @@ public enum ValueForm {
         this.goType = goType;
     }
 
-    public static ValueForm of(String name) {
-        return Arrays.stream(values())
-                .filter(form -> form.name().equalsIgnoreCase(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no form " + name));
-    }
-
     /**
      * The value as it is kept.
      *
@@ -56,8 +46,8 @@ public enum ValueForm {
      * @param old what it has now
      * @throws BadValue the setting cannot have it
      */
-    Object read(Object json, String field, Object old) {
-        if (json == null && this != TIME && this != WORDS) {
+    public Object read(Object json, String field, Object old) {
+        if (json == null && this != DURATION && this != WORDS) {
             return old;
         }
         return switch (this) {
@@ -68,11 +58,11 @@ public enum ValueForm {
             case SWITCH -> flag(json);
             case BOOL -> json instanceof Boolean ? json : unfit(json, field);
             case STRING -> json instanceof String ? json : unfit(json, field);
-            case TIME -> time(json);
+            case DURATION -> time(json);
             case WORDS -> text(json);
             case STRINGS, LABELS, SCHEDULERS ->
                     json instanceof List<?> ? list(json) : unfit(json, field);
-            case TEXTS -> texts(json, field, old);
+            case STRING_MAP -> texts(json, field, old);
             case LIMITS -> limits(json, field, old);
         };
     }
@@ -85,7 +75,7 @@ public enum ValueForm {
     }
 
     /** What Go's decoder calls a JSON value. */
-    static String kind(Object json) {
+    public static String kind(Object json) {
         if (json instanceof Number number) {
             return "number " + number;
         }

@@ -1,4 +1,4 @@
-package org.pdtoolkit.cluster.settings;
+package org.pdtoolkit.cluster.record;
 
 /** A value that a setting cannot have, in the words of Go's decoder. */
 public final class BadValue extends RuntimeException {
@@ -9,7 +9,7 @@ public final class BadValue extends RuntimeException {
     /**
      * @param ofDecoder whether Go's decoder refuses it; else the setting's own type does
      */
-    BadValue(String text, boolean ofDecoder) {
+    public BadValue(String text, boolean ofDecoder) {
         super(text, null, false, false);
         this.ofDecoder = ofDecoder;
     }

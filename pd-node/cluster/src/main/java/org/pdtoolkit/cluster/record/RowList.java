@@ -1,0 +1,39 @@
+package org.pdtoolkit.cluster.record;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Creates the rows of {@link ConfigTable} and collects them in declaration order. */
+final class RowList {
+    private final List<Row<?>> rows = new ArrayList<>();
+
+    /** Adds a setting that scheduling reads. The path and the default come from {@link Setting}. */
+    @SuppressWarnings("unchecked") // ConfigDocumentTest checks that the two types agree.
+    <T> Row<T> add(Setting setting, SettingType<T> type, ValueRange range, String help) {
+        return add(setting.path(), type, range, (T) setting.standard(), help);
+    }
+
+    /**
+     * Adds a setting.
+     *
+     * @param byDefault null for a list or map that PD shows as null while it is unset
+     */
+    <T> Row<T> add(String path, SettingType<T> type, ValueRange range, T byDefault, String help) {
+        // The round trip gives numbers the Java types that stored values have.
+        Object json =
+                byDefault == null
+                        ? null
+                        : JsonTree.parse(JsonTree.encode(type.toJson().apply(byDefault)));
+        Row<T> row = new Row<>(path, type, range, json, help);
+        rows.add(row);
+        return row;
+    }
+
+    Stream<Row<?>> stream() {
+        return rows.stream();
+    }
+}
