@@ -34,10 +34,11 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.tls.PemFile;
 
 /**
- * Signed tokens (JSON web tokens) with etcd's claims: {@code username}, the auth {@code revision}
- * of the login, {@code exp}. No member remembers them; a change of users or roles makes them old.
+ * Issues and verifies JSON Web Tokens with etcd's claims: {@code username}, the auth {@code
+ * revision} at login, and {@code exp}. Members keep no token state. A change of users or roles
+ * makes the revision in existing tokens stale.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class JwtTokens implements TokenService {
     private static final String USER = "username";
@@ -47,7 +48,7 @@ public final class JwtTokens implements TokenService {
 
     private final JwtParser parser;
 
-    /** Signs; {@code null} where only a public key is known. */
+    /** Signs the claims; {@code null} if only a public key is configured. */
     private final Function<Claims, String> signer;
 
     private final Duration ttl;
@@ -59,10 +60,12 @@ public final class JwtTokens implements TokenService {
     }
 
     /**
+     * Loads the keys for a signing method.
+     *
      * @param method HS, RS, PS or ES with 256, 384 or 512, or EdDSA
-     * @param publicKey PEM file; without a private key this member can only verify
-     * @param privateKey PEM file; for HS the secret itself
-     * @throws IllegalArgumentException saying what is wrong with method or files
+     * @param publicKey PEM file; without a private key this member can only verify tokens
+     * @param privateKey PEM file, or the shared secret for HS methods
+     * @throws IllegalArgumentException if the method or a key file is invalid
      */
     public static JwtTokens open(
             String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
@@ -80,7 +83,8 @@ public final class JwtTokens implements TokenService {
         throw new IllegalArgumentException(
                 "auth: invalid auth options: sign-method "
                         + method
-                        + " is none of HS, RS, PS, ES with 256, 384, 512, or EdDSA");
+                        + " is not supported; expected HS, RS, PS or ES with 256, 384 or 512,"
+                        + " or EdDSA");
     }
 
     private static JwtTokens open(
@@ -110,14 +114,17 @@ public final class JwtTokens implements TokenService {
         return Jwts.builder().claims(claims).signWith(key, algorithm).compact();
     }
 
-    /** Only the one algorithm: a token must not choose how it is verified. */
+    /**
+     * Returns a parser that accepts only this algorithm, so that a token cannot choose a weaker
+     * one.
+     */
     private static JwtParserBuilder parser(SecureDigestAlgorithm<?, ?> algorithm) {
         return Jwts.parser().sig().clear().add(algorithm).and();
     }
 
     /**
-     * etcd takes a secret of any length. HMAC itself fills a short one up with zeros, so filling it
-     * up first changes no token; the library then takes it too.
+     * Reads the HMAC secret. etcd accepts any length, but jjwt rejects short keys. HMAC pads a
+     * short key with zeros anyway, so padding it here satisfies jjwt and yields the same tokens.
      */
     private static SecretKey secret(MacAlgorithm mac, Optional<Path> file) {
         Path path =
@@ -130,7 +137,11 @@ public final class JwtTokens implements TokenService {
             }
             int wanted = mac.getKeyBitLength() / Byte.SIZE;
             if (secret.length < wanted) {
-                LOG.warn("a secret of {} bytes can be guessed: {}", secret.length, path);
+                LOG.warn(
+                        "the JWT secret has only {} bytes and is easy to guess; use a"
+                                + " longer secret in {}",
+                        secret.length,
+                        path);
             }
             return new SecretKeySpec(
                     Arrays.copyOf(secret, Math.max(wanted, secret.length)),
@@ -163,7 +174,7 @@ public final class JwtTokens implements TokenService {
                 return new Caller(user, revision.longValue());
             }
         } catch (JwtException | IllegalArgumentException e) {
-            // Expired, damaged, signed by another key, or no token at all: the same to the client.
+            // Expired, malformed and wrongly signed tokens all get the same error.
         }
         throw new KvException(KvError.INVALID_AUTH_TOKEN);
     }

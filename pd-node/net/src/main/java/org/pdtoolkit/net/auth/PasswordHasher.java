@@ -7,13 +7,14 @@ import java.util.concurrent.Executor;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose: on a thread of its own, with a
- * bounded queue. Futures complete on that thread; they fail with TOO_MANY_REQUESTS when it is full.
+ * Hashes and verifies passwords with bcrypt. bcrypt is slow by design, so it runs on a dedicated
+ * pool with a bounded queue. Futures complete on that pool, or fail with TOO_MANY_REQUESTS if the
+ * queue is full.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class PasswordHasher implements AutoCloseable {
-    /** Longer ones are refused: bcrypt would look at the start only. */
+    /** Longer passwords are rejected, because bcrypt would ignore the remaining bytes. */
     public static final int PASSWORD_BYTES_MAX = 72;
 
     private static final int QUEUE_MAX = 256;
@@ -21,9 +22,7 @@ public final class PasswordHasher implements AutoCloseable {
     private final int cost;
     private final BackgroundPool threads;
 
-    /**
-     * @param cost binary logarithm of the rounds
-     */
+    /** Creates a hasher with the given bcrypt cost factor (log2 of the number of rounds). */
     public PasswordHasher(int cost) {
         this.cost = cost;
         threads = new BackgroundPool("password", BackgroundPool.halfOfProcessors(1), QUEUE_MAX);
@@ -33,9 +32,7 @@ public final class PasswordHasher implements AutoCloseable {
         return bytes(password).length > PASSWORD_BYTES_MAX;
     }
 
-    /**
-     * @param password not {@link #isTooLong}
-     */
+    /** Hashes a password, which must not be {@linkplain #isTooLong too long}. */
     public CompletableFuture<String> hash(String password) {
         return threads.submit(() -> new String(hashNow(password), StandardCharsets.US_ASCII));
     }
@@ -44,7 +41,7 @@ public final class PasswordHasher implements AutoCloseable {
         return BCrypt.with(BCrypt.Version.VERSION_2A).hash(cost, bytes(password));
     }
 
-    /** Whether {@code password} is the one that {@code hash} was made of. */
+    /** Checks whether {@code password} matches {@code hash}. */
     public CompletableFuture<Boolean> verify(String password, String hash) {
         if (hash.isEmpty() || isTooLong(password)) {
             return CompletableFuture.completedFuture(false);
@@ -53,7 +50,7 @@ public final class PasswordHasher implements AutoCloseable {
         return threads.submit(() -> BCrypt.verifyer().verify(bytes(password), expected).verified);
     }
 
-    /** For what else takes long in the course of a login. */
+    /** Returns the pool's executor for other slow login work, such as signing a token. */
     public Executor executor() {
         return threads.executor();
     }

@@ -14,11 +14,12 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * Tokens that every member remembers from the log: sixteen random letters, a dot, the log index of
- * the login. They end some time after their last use at this member, when their user changes, when
- * auth is disabled, and with the process.
+ * etcd's simple tokens: sixteen random letters, a dot, and the log index of the login. Each member
+ * caches a token in memory when it applies the login. A token expires a TTL after its last use on
+ * this member. Deleting the user, changing the password, disabling auth or restarting the process
+ * also invalidates it.
  *
- * <p>Thread: any; {@link #onChanged} and {@link #onReplaced} on apply.
+ * <p>Thread-safe. {@link #onChanged} and {@link #onReplaced} run on the apply thread.
  */
 public final class SimpleTokens implements TokenService {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -26,8 +27,8 @@ public final class SimpleTokens implements TokenService {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * How far ahead of what is applied here a login may be; a client that shows a token from
-     * further away made it up, or must log in again.
+     * Maximum number of log entries by which a token's index may exceed the applied index and still
+     * be waited for. A token further ahead is forged, or its client must log in again.
      */
     private static final long AHEAD_MAX = 5_000;
 
@@ -53,8 +54,10 @@ public final class SimpleTokens implements TokenService {
     }
 
     /**
-     * @param ttlSeconds time after the last use
-     * @param awaitApplied completes when that much of the log is applied here
+     * Creates an empty token cache.
+     *
+     * @param ttlSeconds lifetime of a token after its last use
+     * @param awaitApplied completes when this member has applied the given log index
      */
     public SimpleTokens(
             long ttlSeconds,
@@ -79,7 +82,7 @@ public final class SimpleTokens implements TokenService {
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Log index of the login, 0 if the text is no token. */
+    /** Returns the log index in the token, or 0 if the token is malformed. */
     private static long indexOf(String token) {
         int dot = token.indexOf('.');
         try {
@@ -138,7 +141,9 @@ public final class SimpleTokens implements TokenService {
         logins.values().removeIf(login -> login.user.equals(user));
     }
 
-    /** No client asks for a token that was given up: the next login finds it. */
+    /**
+     * Evicts expired tokens. Runs at login, because an abandoned token is never looked up again.
+     */
     private void sweep(long now) {
         if (now - sweptNanos >= SWEEP_NANOS) {
             sweptNanos = now;

@@ -5,24 +5,26 @@ import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.kv.AuthListener;
 import org.pdtoolkit.kv.Caller;
 
-/** What clients get for their password, and show with every call. Thread: any; never blocks. */
+/** Issues auth tokens at login and validates them on each request. Thread-safe and non-blocking. */
 public interface TokenService extends AuthListener {
     /**
-     * Completes, well or not, when this member can judge {@code token}: the login may be in a part
-     * of the log that it has not applied yet.
+     * Completes, normally or exceptionally, when this member can validate {@code token}. The member
+     * may first have to apply the log entry of the login.
      */
     CompletableFuture<Void> settled(String token);
 
     /**
-     * @throws org.pdtoolkit.kv.KvException INVALID_AUTH_TOKEN
+     * Returns the user that the token identifies.
+     *
+     * @throws org.pdtoolkit.kv.KvException INVALID_AUTH_TOKEN if the token is invalid or expired
      */
     Caller recognise(String token);
 
-    /** Random text for {@link org.pdtoolkit.kv.AuthChange.Login}. */
+    /** Returns the random token prefix for {@link org.pdtoolkit.kv.AuthChange.Login}. */
     String newPrefix();
 
     /**
-     * The token for a user whose login was applied. May take as long as a signature.
+     * Returns the token for a user whose login has been applied. May compute a signature.
      *
      * @throws IllegalStateException if this member can only verify tokens
      */

@@ -1,7 +1,6 @@
 /**
- * Who a client is: tokens and passwords.
+ * Authentication of etcd clients: tokens and password hashes.
  *
- * <p>Start with {@link org.pdtoolkit.server.etcd.auth.TokenService}. What a client may do is
- * decided in {@code kv.auth}.
+ * <p>Start with {@link org.pdtoolkit.net.auth.TokenService}. Authorization is in {@code kv.auth}.
  */
 package org.pdtoolkit.net.auth;

@@ -3,7 +3,10 @@ package org.pdtoolkit.net.errors;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Maps key-value errors to catalogue rows. A new error does not compile without a row. */
+/**
+ * Maps each {@link KvError} to its error catalogue entry. The switch is exhaustive, so a new error
+ * without an entry does not compile.
+ */
 public final class ErrorRows {
     private ErrorRows() {}
 

@@ -1,12 +1,13 @@
 package org.pdtoolkit.net.errors;
 
-/** Why something failed, in one line for the log. */
+/** Formats an exception and its causes as a single log line. */
 public final class Reasons {
     private Reasons() {}
 
     /**
-     * The failure, and whatever its causes add to that: what a connection failed of, such as a
-     * certificate nobody trusts, is often wrapped in an "io exception".
+     * Returns the exception followed by the messages of its causes, without repetitions. The real
+     * cause of a connection failure, such as an untrusted certificate, is often wrapped in a
+     * generic "io exception".
      */
     public static String of(Throwable failure) {
         StringBuilder text = new StringBuilder(failure.toString());

@@ -14,9 +14,9 @@ import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * gRPC connections to the client ports of other members, one for each URL, opened on first use.
+ * Caches gRPC channels to the client ports of other members, one per URL, opened on first use.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MemberChannels implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
@@ -32,8 +32,9 @@ public final class MemberChannels implements AutoCloseable {
     }
 
     /**
-     * @param clientUrl a member's advertised client URL
-     * @throws IllegalArgumentException the URL has no host or port
+     * Returns the channel for a member's advertised client URL.
+     *
+     * @throws IllegalArgumentException if the URL has no host or port
      */
     public ManagedChannel to(String clientUrl) {
         return channels.computeIfAbsent(clientUrl, this::open);
@@ -55,7 +56,7 @@ public final class MemberChannels implements AutoCloseable {
         try {
             return builder.sslContext(TlsContexts.grpc(tls)).build();
         } catch (TlsFileException e) {
-            throw new IllegalArgumentException("cannot speak TLS to " + clientUrl, e);
+            throw new IllegalArgumentException("cannot set up TLS for " + clientUrl, e);
         }
     }
 

@@ -6,29 +6,28 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvException;
 
-/** The end of a unary call. Thread: any; no state. */
+/** Completes unary gRPC calls. Stateless and thread-safe. */
 public final class UnaryEnd {
     private UnaryEnd() {}
 
     /**
-     * Runs {@code call} and answers with what comes of it, on the thread that completes it.
+     * Runs {@code call} and sends its result to the client, on the thread that completes the stage.
      *
-     * @param call may also fail by throwing
-     * @param refuse ends the call with an error; it gets the cause itself, not what futures wrap
-     *     around it
+     * @param call produces the response; may also fail by throwing
+     * @param refuse closes the call with an error; receives the unwrapped cause
      */
     public static <A> void send(
             StreamObserver<A> client,
             Supplier<? extends CompletionStage<A>> call,
             Consumer<Throwable> refuse) {
-        CompletionStage<A> answer;
+        CompletionStage<A> result;
         try {
-            answer = call.get();
+            result = call.get();
         } catch (RuntimeException e) {
             refuse.accept(e);
             return;
         }
-        answer.whenComplete(
+        result.whenComplete(
                 (response, failure) -> {
                     if (failure == null) {
                         reply(client, response);
@@ -38,7 +37,7 @@ public final class UnaryEnd {
                 });
     }
 
-    /** The only answer of a call. */
+    /** Sends the response and completes the call. */
     public static <A> void reply(StreamObserver<A> client, A response) {
         client.onNext(response);
         client.onCompleted();

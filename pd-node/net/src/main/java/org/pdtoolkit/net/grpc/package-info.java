@@ -1,2 +1,2 @@
-/** What gRPC services share: how calls end, and connections to the other members. */
+/** Code shared by the gRPC services: completing unary calls, and channels to other members. */
 package org.pdtoolkit.net.grpc;

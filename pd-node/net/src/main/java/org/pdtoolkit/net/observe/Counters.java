@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts of one name, one for each combination of labels that has occurred.
+ * A counter family: one counter for each combination of label values seen so far.
  *
- * <p>Thread: any; who counts never waits.
+ * <p>Thread-safe. Incrementing a counter never blocks.
  */
 public final class Counters {
     private final String[] labels;
@@ -17,7 +17,7 @@ public final class Counters {
         this.labels = labels.clone();
     }
 
-    /** The count of these labels. A caller that counts often keeps it. */
+    /** Returns the counter for these label values. Callers on a hot path should cache it. */
     public LongAdder of(String... values) {
         return counts.computeIfAbsent(Labels.text(labels, values), text -> new LongAdder());
     }

@@ -20,32 +20,33 @@ import org.pdtoolkit.net.errors.ErrorRows;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Looks at whether this member does its work.
+ * The health checks behind {@code /health}, {@code /livez} and {@code /readyz}.
  *
- * <p>Thread: any; never blocks. No stage fails. Source: etcd's {@code etcdhttp/health.go}.
+ * <p>Thread-safe and non-blocking. The returned stages never fail. Source: etcd's {@code
+ * etcdhttp/health.go}.
  */
 public final class HealthChecks {
     private static final long READ_SECONDS_MAX = 7;
     private static final String CORRUPT = "CORRUPT";
     private static final Op.Range PROBE = Op.Range.of(Bytes.utf8("health"));
 
-    /** One thing to look at. */
+    /** An individual health check. */
     public enum Check {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
         LINEARIZABLE_READ,
         NON_LEARNER;
 
-        /** Its name on the pages. */
+        /** Returns the name of the check as used in URLs and responses. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** What a restart could help against. */
+    /** Liveness checks: failures that a restart may fix. */
     public static final List<Check> LIVE = List.of(Check.SERIALIZABLE_READ);
 
-    /** What has to hold before clients are sent here. */
+    /** Readiness checks: all must pass before clients are routed to this member. */
     public static final List<Check> READY = List.of(Check.values());
 
     private final Consensus consensus;
@@ -53,8 +54,9 @@ public final class HealthChecks {
     private final Supplier<Set<String>> alarms;
 
     /**
-     * @param alarms names of the alarms that are set, {@code NOSPACE} or {@code CORRUPT}; does not
-     *     block
+     * Creates the checks for one member.
+     *
+     * @param alarms returns the active alarms, {@code NOSPACE} or {@code CORRUPT}; must not block
      */
     public HealthChecks(Consensus consensus, ReplicatedKv kv, Supplier<Set<String>> alarms) {
         this.consensus = consensus;
@@ -62,7 +64,7 @@ public final class HealthChecks {
         this.alarms = alarms;
     }
 
-    /** The reason why the check fails; empty when it does not. */
+    /** Runs a check and returns the failure reason, or empty if it passes. */
     public CompletionStage<Optional<String>> failureOf(Check check) {
         return switch (check) {
             case DATA_CORRUPTION ->
@@ -74,11 +76,11 @@ public final class HealthChecks {
     }
 
     /**
-     * What {@code /health} gives as the reason: an alarm, then a missing leader, then a failed
-     * read.
+     * Returns the failure reason for {@code /health}, or empty if healthy. Checks alarms, then the
+     * leader, then a read.
      *
-     * @param serializable whether the state of this member alone counts
-     * @param excluded names of alarms that do not count
+     * @param serializable whether to check only local state, without requiring a quorum
+     * @param excluded names of alarms to ignore
      */
     public CompletionStage<Optional<String>> unhealthyReason(
             boolean serializable, Collection<String> excluded) {
@@ -90,7 +92,10 @@ public final class HealthChecks {
         return serializable ? rangeFailure(PROBE.asSerializable()) : quorumFailure();
     }
 
-    /** Returns why this member cannot reach a quorum, at once if it has no leader. */
+    /**
+     * Returns why this member cannot reach a quorum, or empty. Completes immediately if there is no
+     * leader.
+     */
     public CompletionStage<Optional<String>> quorumFailure() {
         return consensus.leaderId() == 0 ? done(true, "RAFT NO LEADER") : rangeFailure(PROBE);
     }

@@ -4,15 +4,17 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How often something took how long, or was how large.
+ * A Prometheus histogram of durations or sizes.
  *
- * <p>Thread: any; who records never waits.
+ * <p>Thread-safe. Recording never blocks.
  */
 public final class Histogram {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
 
-    /** What 1 in the text is in the numbers recorded. */
+    /**
+     * Divisor that converts recorded values to the exported unit, such as nanoseconds to seconds.
+     */
     private final long unit;
 
     private final long[] bounds;
@@ -28,26 +30,28 @@ public final class Histogram {
         }
     }
 
-    /** Durations in nanoseconds, with the buckets of etcd's disk times: from 1 ms to 8 s. */
+    /**
+     * Creates a histogram of nanosecond durations with etcd's disk latency buckets, 1 ms to 8 s.
+     */
     public Histogram() {
         this(SECOND, doubled(MILLI, 14));
     }
 
     /**
-     * Durations in nanoseconds.
+     * Returns a histogram of nanosecond durations with {@code count} exponential buckets.
      *
-     * @param firstNanos the first of {@code count} bounds; each is twice the one before
+     * @param firstNanos the first upper bound; each further bound doubles
      */
     public static Histogram ofDurations(long firstNanos, int count) {
         return new Histogram(SECOND, doubled(firstNanos, count));
     }
 
-    /** Durations in milliseconds, with bounds in milliseconds. */
+    /** Returns a histogram whose values and bucket bounds are in milliseconds. */
     public static Histogram ofMillis(long... bounds) {
         return new Histogram(1_000, bounds.clone());
     }
 
-    /** Whole numbers: of {@code count} bounds each is twice the one before, from 1 on. */
+    /** Returns a histogram of sizes with {@code count} buckets: 1, 2, 4 and so on. */
     public static Histogram ofSizes(int count) {
         return new Histogram(1, doubled(1, count));
     }
@@ -58,22 +62,22 @@ public final class Histogram {
         return bounds;
     }
 
-    /** Adds one duration or size. */
+    /** Records one duration or size. */
     public void record(long value) {
         buckets[bucket(value)].increment();
         total.add(Math.max(0, value));
     }
 
-    /** The first bucket whose bound is not below {@code value}. */
+    /** Returns the index of the first bucket whose upper bound is at least {@code value}. */
     private int bucket(long value) {
         int found = Arrays.binarySearch(bounds, value);
         return found >= 0 ? found : -found - 1;
     }
 
     /**
-     * Writes the figures as {@code name} in the Prometheus text format.
+     * Writes the histogram as {@code name} in the Prometheus text format.
      *
-     * @param labels see {@link Labels}; may be empty
+     * @param labels formatted by {@link Labels}; may be empty
      */
     void scrape(String name, String labels, StringBuilder out) {
         String more = labels.isEmpty() ? "" : labels + ",";

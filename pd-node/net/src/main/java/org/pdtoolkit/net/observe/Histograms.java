@@ -5,24 +5,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Histograms of one name, one for each combination of labels that has occurred.
+ * A histogram family: one histogram for each combination of label values seen so far.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Histograms {
     private final Supplier<Histogram> empty;
     private final String[] labels;
     private final Map<String, Histogram> histograms = new ConcurrentHashMap<>();
 
-    /**
-     * @param empty makes each of them
-     */
+    /** Creates a family whose histograms are created on demand by {@code empty}. */
     public Histograms(Supplier<Histogram> empty, String... labels) {
         this.empty = empty;
         this.labels = labels.clone();
     }
 
-    /** The histogram of these labels. A caller that records often keeps it. */
+    /** Returns the histogram for these label values. Callers on a hot path should cache it. */
     public Histogram of(String... values) {
         return histograms.computeIfAbsent(Labels.text(labels, values), text -> empty.get());
     }

@@ -3,7 +3,7 @@ package org.pdtoolkit.net.observe;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Labels in the form of the Prometheus text format: {@code store="1",type="region_score"}. */
+/** Formats labels for the Prometheus text format: {@code store="1",type="region_score"}. */
 final class Labels {
     private Labels() {}
 
@@ -13,12 +13,11 @@ final class Labels {
         return text.toString();
     }
 
-    /**
-     * @param names as many as {@code values}, in the same order
-     */
+    /** Formats each name with the value at the same index. */
     static String text(String[] names, String... values) {
         if (names.length != values.length) {
-            throw new IllegalArgumentException(names.length + " labels, " + values.length + " set");
+            throw new IllegalArgumentException(
+                    "expected " + names.length + " label values, got " + values.length);
         }
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < names.length; i++) {

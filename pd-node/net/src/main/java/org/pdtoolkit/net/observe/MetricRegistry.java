@@ -8,11 +8,10 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /**
- * Named figures of the node. A figure is a supplier that is asked when somebody scrapes, or
- * something that its owner records in; nothing is kept here.
+ * The node's Prometheus metrics. A metric is either a supplier that is called at each scrape, or an
+ * object that its owner updates. The registry stores no values itself.
  *
- * <p>Thread: any. Suppliers are called on the scraping thread, must not block and may be called at
- * the same time.
+ * <p>Thread-safe. Suppliers run on the scraping thread, possibly concurrently, and must not block.
  */
 public final class MetricRegistry {
     private enum Type {
@@ -24,14 +23,16 @@ public final class MetricRegistry {
         private final String text = name().toLowerCase(Locale.ROOT);
     }
 
-    /** Writes all lines of one name. */
+    /** Writes all samples of one metric family. */
     private interface Lines {
         void scrape(String name, StringBuilder out);
     }
 
     private record Family(Type type, String help, Lines lines) {}
 
-    /** Single figures of one name by what follows it: the part of a summary, and labels. */
+    /**
+     * The samples of one family, keyed by what follows its name: a summary suffix and the labels.
+     */
     private static final class Figures implements Lines {
         private final Map<String, DoubleSupplier> byRest = new ConcurrentSkipListMap<>();
 
@@ -43,7 +44,7 @@ public final class MetricRegistry {
 
     private final Map<String, Family> families = new ConcurrentSkipListMap<>();
 
-    /** Adds a figure that goes up and down. */
+    /** Registers a gauge. */
     public MetricRegistry gauge(String name, String help, DoubleSupplier value) {
         return gauge(name, help, Map.of(), value);
     }
@@ -54,15 +55,17 @@ public final class MetricRegistry {
     }
 
     /**
-     * Adds figures that go up and down and whose labels come and go.
+     * Registers a gauge family whose label sets change over time.
      *
-     * @param readings those of {@code name} among them
+     * @param readings supplies the current samples; only those named {@code name} are exported
      */
     public MetricRegistry gauges(String name, String help, Supplier<Readings> readings) {
         return add(name, Type.GAUGE, help, (as, out) -> readings.get().scrape(as, out));
     }
 
-    /** Adds a figure that only grows; its name ends in {@code _total} unless PD or etcd's. */
+    /**
+     * Registers a counter. The name ends in {@code _total} unless PD or etcd defines it otherwise.
+     */
     public MetricRegistry counter(String name, String help, DoubleSupplier value) {
         return counter(name, help, Map.of(), value);
     }
@@ -72,7 +75,7 @@ public final class MetricRegistry {
         return add(name, Type.COUNTER, help, rest(labels), value);
     }
 
-    /** Adds how often something happened and what it came to. */
+    /** Registers a summary with a count and a sum, and no quantiles. */
     public MetricRegistry summary(
             String name,
             String help,
@@ -96,7 +99,7 @@ public final class MetricRegistry {
         return add(name, Type.COUNTER, help, (as, out) -> readings.get().scrape(as, out));
     }
 
-    /** Adds durations or sizes; the name of durations ends in {@code _seconds}. */
+    /** Registers a histogram. The name of a duration histogram ends in {@code _seconds}. */
     public MetricRegistry histogram(String name, String help, Histogram histogram) {
         return add(name, Type.HISTOGRAM, help, (as, out) -> histogram.scrape(as, "", out));
     }
@@ -117,7 +120,7 @@ public final class MetricRegistry {
         Family family =
                 families.computeIfAbsent(name, absent -> new Family(type, help, new Figures()));
         if (family.type() != type || !(family.lines() instanceof Figures figures)) {
-            throw new IllegalArgumentException(name + " is registered as " + family.type());
+            throw new IllegalArgumentException(name + " is already registered as " + family.type());
         }
         if (figures.byRest.putIfAbsent(rest, value) != null) {
             throw new IllegalArgumentException(name + rest + " is registered twice");
@@ -126,8 +129,8 @@ public final class MetricRegistry {
     }
 
     /**
-     * Prometheus wants {@code _total} on counters and on nothing else. Names of PD and etcd that
-     * say otherwise stay, without a type.
+     * Returns the type to export. Prometheus requires {@code _total} on counters and forbids it on
+     * other types, so PD and etcd names that break this rule are exported as untyped.
      */
     private static String type(String name, Type type) {
         boolean single = type == Type.COUNTER || type == Type.GAUGE;
@@ -135,7 +138,7 @@ public final class MetricRegistry {
         return single && !named ? "untyped" : type.text;
     }
 
-    /** All figures in the Prometheus text format, version 0.0.4. */
+    /** Returns all metrics in the Prometheus text format, version 0.0.4. */
     public String scrape() {
         StringBuilder out = new StringBuilder(8192);
         families.forEach(
@@ -150,16 +153,14 @@ public final class MetricRegistry {
                     int head = out.length();
                     family.lines().scrape(name, out);
                     if (out.length() == head) {
-                        // Nothing has occurred yet.
+                        // Omit a family that has no samples yet.
                         out.setLength(start);
                     }
                 });
         return out.toString();
     }
 
-    /**
-     * @param labels see {@link Labels}; may be empty
-     */
+    /** Writes one sample. {@code labels} is formatted by {@link Labels} and may be empty. */
     static void line(StringBuilder out, String name, String labels, double value) {
         out.append(name);
         if (!labels.isEmpty()) {

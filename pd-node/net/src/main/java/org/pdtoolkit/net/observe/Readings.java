@@ -4,17 +4,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Figures that go up and down, all read at one time: their labels come and go with what they are
- * about. The names are those of one or more metrics.
+ * A snapshot of samples for one or more metrics whose label sets change over time, such as
+ * per-store gauges.
  *
- * <p>Thread: filled by one, then safe as long as no thread changes it.
+ * <p>One thread fills the snapshot. Any thread may read it afterwards.
  */
 public final class Readings {
     public static final Readings NONE = new Readings();
 
     private final Map<String, Map<String, Double>> byName = new LinkedHashMap<>();
 
-    /** Adds a figure; the last one of the same labels counts. */
+    /** Adds a sample, replacing an earlier one with the same name and labels. */
     public void put(String name, Map<String, String> labels, double value) {
         byName.computeIfAbsent(name, key -> new LinkedHashMap<>()).put(Labels.text(labels), value);
     }

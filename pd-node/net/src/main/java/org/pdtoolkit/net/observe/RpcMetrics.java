@@ -15,18 +15,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the gRPC calls of a port, under the names that dashboards of etcd and of gRPC look for.
+ * Records gRPC metrics for a port, under the names that etcd and gRPC dashboards use.
  *
- * <p>Only methods that the port serves are counted by name: a stranger can invent any number of
- * others. Thread: any.
+ * <p>Only registered methods get labels, because a client could send any number of unknown method
+ * names. Thread-safe.
  */
 public final class RpcMetrics extends ServerStreamTracer.Factory {
     private static final String[] LABELS = {"grpc_service", "grpc_method", "grpc_type"};
 
-    /** The method whose messages pass gRPC by once its call has begun. */
+    /** The method whose messages bypass gRPC once the call has started. */
     private static final String PASSING = "pdpb.PD/Tso";
 
-    /** From 0.5 ms to 8 s. */
+    /** The first latency bucket. The buckets range from 0.5 ms to 8 s. */
     private static final long FIRST_NANOS = 500_000;
 
     private static final int BOUNDS = 15;
@@ -52,11 +52,12 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
                         sentBytes::sum)
                 .counters(
                         "grpc_server_msg_received_total",
-                        "Messages received from clients, on streams one by one.",
+                        "Total number of gRPC messages received, including each message"
+                                + " of a stream.",
                         received)
                 .histograms(
                         "grpc_server_handling_seconds",
-                        "From the start of a call to its end; streams may stay open for long.",
+                        "Duration of gRPC calls in seconds, including long-lived streams.",
                         durations);
         Map<String, Method> found = new HashMap<>();
         for (BindableService service : services) {
@@ -78,7 +79,7 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         return new Call(method);
     }
 
-    /** Counts a request that passes gRPC by. */
+    /** Counts a request that bypasses gRPC. */
     public void received(long bytes) {
         receivedBytes.add(bytes);
         if (passing != null) {
@@ -86,21 +87,21 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         }
     }
 
-    /** Counts an answer to it. */
+    /** Counts a response that bypasses gRPC. */
     public void sent(long bytes) {
         sentBytes.add(bytes);
     }
 
     private record Calls(LongAdder received, Histogram durations) {}
 
-    /** One method, with a figure for each status it has ended with. */
+    /** The metrics of one method, with a counter for each status code seen so far. */
     private final class Method {
         private final LongAdder started = new LongAdder();
         private final Map<Status.Code, LongAdder> handled = new ConcurrentHashMap<>();
         private final Map<String, String> labels;
         private final MetricRegistry metrics;
 
-        /** Of a method that was called; most never are. */
+        /** Created on the first call, because most methods are never called. */
         private volatile Calls calls;
 
         Method(MethodDescriptor<?, ?> descriptor, MetricRegistry metrics) {
@@ -157,7 +158,10 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         };
     }
 
-    /** {@code DeadlineExceeded}; only the names of OK and CANCELLED follow no rule. */
+    /**
+     * Returns grpc-go's name for a code, such as {@code DeadlineExceeded}. OK and CANCELLED are
+     * special cases.
+     */
     private static String goName(Status.Code code) {
         if (code == Status.Code.OK) {
             return "OK";
@@ -172,7 +176,7 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         return name.toString();
     }
 
-    /** One call; its method is null when this port does not serve it. */
+    /** Traces one call. The method is null if this port does not serve it. */
     private final class Call extends ServerStreamTracer {
         private final Method method;
         private final long startNanos = System.nanoTime();

@@ -16,13 +16,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses an HTTP body that is too large, or for which the {@link RequestBudget} has no room, by
+ * Rejects an HTTP body that is too large, or for which the {@link RequestBudget} has no room, by
  * passing a failed message to the aggregator.
  *
  * <p>The rest of the body is read and discarded before the connection closes. Otherwise a client
- * that sends its whole body first would see a reset connection instead of the response.
+ * that sends its whole body first would see a connection reset instead of the response.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Runs on the connection's event loop.
  */
 final class BodyLimiter extends ChannelDuplexHandler {
     private static final int LINGER_SECONDS = 10;
@@ -69,7 +69,8 @@ final class BodyLimiter extends ChannelDuplexHandler {
     private void checkHead(HttpRequest head) {
         received = 0;
         if (head.decoderResult().isSuccess() && HttpUtil.getContentLength(head, 0L) > bytesMax) {
-            // With these headers the aggregator would respond itself, without a reason.
+            // With these headers the aggregator would send its own error response, which has no
+            // message.
             HttpUtil.set100ContinueExpected(head, false);
             HttpUtil.setContentLength(head, 0);
             head.setDecoderResult(refuse(tooLarge()));

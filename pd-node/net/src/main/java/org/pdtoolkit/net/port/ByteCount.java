@@ -3,10 +3,11 @@ package org.pdtoolkit.net.port;
 import java.util.function.LongConsumer;
 
 /**
- * Told the size of each message that passes gRPC by, and so its tracers. Thread: any.
+ * Callbacks that count the bytes of messages that bypass gRPC and its tracers. Called from any
+ * thread.
  *
- * @param received of those that clients send
- * @param sent of the answers
+ * @param received called with the size of each request
+ * @param sent called with the size of each response
  */
 public record ByteCount(LongConsumer received, LongConsumer sent) {
     static final ByteCount NONE = new ByteCount(bytes -> {}, bytes -> {});

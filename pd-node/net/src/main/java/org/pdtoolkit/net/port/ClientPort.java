@@ -28,21 +28,20 @@ import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * The open client port: gRPC and HTTP/1.1 on the same addresses (ADR 0001).
+ * The client port, which serves gRPC and HTTP/1.1 on the same addresses (ADR 0001).
  *
- * <p>gRPC services run on the network loops (direct executor), since a hop to another thread
- * doubles the price of a timestamp. Hence the one rule for every service and {@link HttpHandler}:
- * never block; what may block goes to an executor of its own. Large requests are parsed and handled
- * on the workers of the {@link RequestBudget}.
+ * <p>gRPC services run directly on the event loops, because a thread handoff doubles the cost of a
+ * TSO request. Services and {@link HttpHandler}s must therefore never block; blocking work needs
+ * its own executor. Large requests are parsed and handled on the {@link RequestBudget} workers.
  *
- * <p>Thread: any; {@link #close} blocks for at most the grace of the limits.
+ * <p>Thread-safe. {@link #close} blocks while calls finish; see {@link PortLimits#closeGrace}.
  */
 public final class ClientPort implements AutoCloseable {
     private static final int BACKLOG = 4096;
 
     /**
-     * What one connection may be read at a time before the others of its network loop have their
-     * turn. A store that reports thousands of regions must not hold up the timestamps behind it.
+     * Maximum bytes read from one connection before the event loop moves to the next. A store that
+     * sends thousands of region heartbeats must not delay TSO requests.
      */
     private static final int TURN_BYTES = 16_384;
 
@@ -64,7 +63,7 @@ public final class ClientPort implements AutoCloseable {
         this.open = open;
     }
 
-    /** {@link #start(List, Optional, List, HttpHandler, PortLimits)} with the default limits. */
+    /** Starts a port with the default limits. */
     public static ClientPort start(
             List<InetSocketAddress> listen,
             Optional<TlsFiles> tls,
@@ -73,7 +72,7 @@ public final class ClientPort implements AutoCloseable {
         return start(listen, tls, services, http, PortLimits.defaults());
     }
 
-    /** Listens on every address and serves at once. See the method with a gate. */
+    /** Starts a port that serves requests immediately. */
     public static ClientPort start(
             List<InetSocketAddress> listen,
             Optional<TlsFiles> tls,
@@ -84,12 +83,12 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Listens on every address.
+     * Starts listening on every address.
      *
-     * @param listen at least one; port 0 chooses a free one, see {@link #addresses}
-     * @param gate until it completes, clients can connect but get no answer
-     * @throws PortException an address is in use or cannot be resolved, or a TLS file is unusable;
-     *     nothing listens then
+     * @param listen at least one address; port 0 picks a free port, see {@link #addresses}
+     * @param gate clients can connect before this completes, but their requests are not read
+     * @throws PortException if an address is in use or unresolvable, or a TLS file is invalid; no
+     *     address stays open in that case
      */
     public static ClientPort start(
             List<InetSocketAddress> listen,
@@ -101,7 +100,10 @@ public final class ClientPort implements AutoCloseable {
         return start(listen, tls, PortContent.of(services, http), limits, gate);
     }
 
-    /** {@link #start(List, Optional, List, HttpHandler, PortLimits, CompletableFuture)}. */
+    /**
+     * Starts a port that serves {@code content}; otherwise like {@link #start(List, Optional, List,
+     * HttpHandler, PortLimits, CompletableFuture)}.
+     */
     public static ClientPort start(
             List<InetSocketAddress> listen,
             Optional<TlsFiles> tls,
@@ -158,12 +160,13 @@ public final class ClientPort implements AutoCloseable {
                                                 SMALLEST_READ_BYTES, FIRST_READ_BYTES, TURN_BYTES)
                                         .maxMessagesPerRead(1))
                         .directExecutor()
-                        // The sniffer has its own deadline; this one would end HTTP connections.
+                        // ProtocolSniffer has its own timeout. This one would close HTTP/1.1
+                        // connections.
                         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                         .maxInboundMessageSize(limits.messageBytesMax())
                         .maxInboundMetadataSize(limits.headerBytesMax())
                         .maxConcurrentCallsPerConnection(limits.streamsMax())
-                        // As in PD and etcd; gRPC widens it for a client that has more to send.
+                        // Same as PD and etcd. gRPC grows the window for busy clients.
                         .initialFlowControlWindow(64 << 10)
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
         content.keepalive().applyTo(builder);
@@ -198,7 +201,7 @@ public final class ClientPort implements AutoCloseable {
         };
     }
 
-    /** Addresses that are listened on, in the order of the request, with the real ports. */
+    /** Returns the bound addresses with their actual ports, in the order given at start. */
     public List<InetSocketAddress> addresses() {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (SocketAddress address : server.getListenSockets()) {
@@ -207,12 +210,15 @@ public final class ClientPort implements AutoCloseable {
         return List.copyOf(addresses);
     }
 
-    /** Connections that are open now, of all protocols. */
+    /** Returns the number of open connections of all protocols. */
     public int openConnections() {
         return open.size();
     }
 
-    /** Stops listening at once, lets calls under way end for the grace, then cuts them. */
+    /**
+     * Stops listening, waits up to the grace period for calls in progress, then closes their
+     * connections.
+     */
     @Override
     public void close() {
         server.shutdown();
@@ -233,9 +239,9 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Closes a connection without a word. The server's own way would reset each stream as
-     * cancelled, which etcd clients take for the end of a watch; a lost connection makes them come
-     * back.
+     * Closes a connection without sending any frames. A gRPC shutdown would reset each stream as
+     * cancelled, which etcd clients treat as the end of a watch. After a lost connection they
+     * reconnect instead.
      */
     private static void cut(Channel channel) {
         ChannelHandlerContext outermost = channel.pipeline().firstContext();
@@ -246,7 +252,9 @@ public final class ClientPort implements AutoCloseable {
         }
     }
 
-    /** Names the addresses that cannot be listened on: the cause names them badly or not at all. */
+    /**
+     * Builds an error message that names the failing addresses, which the exception often omits.
+     */
     private static String explain(List<InetSocketAddress> listen, Exception failure) {
         List<String> problems = new ArrayList<>();
         for (InetSocketAddress address : listen) {

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What every connection of a port shares.
+ * The settings and state shared by all connections of a port.
  *
- * @param open connections that are open now
- * @param gate until it completes, connections are accepted but not read
- * @param bytes counts messages that gRPC does not see
+ * @param open the currently open connections
+ * @param gate connections are accepted but not read until this completes
+ * @param bytes counts messages that bypass gRPC
  */
 record ConnectionSetup(
         Optional<SslContext> tls,

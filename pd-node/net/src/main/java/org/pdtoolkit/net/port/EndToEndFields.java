@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Header fields that one who passes a message on may pass on too. Source: RFC 9110, 7.6.1. */
+/** Selects the HTTP headers that a proxy may forward. Source: RFC 9110, section 7.6.1. */
 public final class EndToEndFields {
-    /** Fields of one connection. */
+    /** Headers that apply to a single connection only. */
     private static final Set<String> HOP_BY_HOP =
             Set.of(
                     "connection",
@@ -25,13 +25,13 @@ public final class EndToEndFields {
     private EndToEndFields() {}
 
     /**
-     * Those of a message, in their order, without what belongs to its connection.
+     * Returns the headers in order, without the hop-by-hop headers.
      *
-     * @param anew names in lower case of fields that are written anew
+     * @param replaced lower-case names of further headers to drop because the caller sets them
      */
-    public static List<HttpField> of(List<HttpField> fields, Set<String> anew) {
+    public static List<HttpField> of(List<HttpField> fields, Set<String> replaced) {
         Set<String> dropped = new HashSet<>(HOP_BY_HOP);
-        dropped.addAll(anew);
+        dropped.addAll(replaced);
         for (HttpField field : fields) {
             if (field.name().equalsIgnoreCase("connection")) {
                 for (String named : field.value().split(",")) {

@@ -12,7 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The network loops of a port: epoll where its native library loads, NIO elsewhere. */
+/** The Netty event loops of a port: epoll if its native library loads, otherwise NIO. */
 final class EventLoops implements AutoCloseable {
     private final EventLoopGroup boss;
     private final EventLoopGroup workers;

@@ -6,45 +6,45 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * One call tied to another: what the client sends goes onward, what comes back goes to the client.
+ * Proxies a gRPC call: forwards requests to an upstream call and responses back to the client.
  *
- * <p>A side is asked for its next message only when the other has room for it; so nothing piles up
- * here. Thread: the network loops of both connections; each direction is written by one of them and
- * the flags that both touch are guarded by this object.
+ * <p>The next message is requested from one side only when the other side is ready, so nothing is
+ * buffered here. Each direction runs on the event loop of one of the two connections. The shared
+ * flags are guarded by this object.
  */
 public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
     private final ServerCall<Q, A> call;
-    private final ClientCall<Q, A> onward;
+    private final ClientCall<Q, A> upstream;
     private boolean requestWanted;
-    private boolean answerWanted;
+    private boolean responseWanted;
 
-    private ForwardedCall(ServerCall<Q, A> call, ClientCall<Q, A> onward) {
+    private ForwardedCall(ServerCall<Q, A> call, ClientCall<Q, A> upstream) {
         this.call = call;
-        this.onward = onward;
+        this.upstream = upstream;
     }
 
     /**
-     * Starts the call onward.
+     * Starts the upstream call.
      *
-     * @param call not asked for a message yet; its answers go out from now on
-     * @param metadata goes onward
-     * @return what has to hear of the client
+     * @param call the client's call; no message may have been requested from it yet
+     * @param metadata headers to send upstream
+     * @return the listener for the client's call
      */
     public static <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> call, ClientCall<Q, A> onward, Metadata metadata) {
-        ForwardedCall<Q, A> tied = new ForwardedCall<>(call, onward);
-        onward.start(tied, metadata);
-        onward.request(1);
+            ServerCall<Q, A> call, ClientCall<Q, A> upstream, Metadata metadata) {
+        ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, upstream);
+        upstream.start(forwarded, metadata);
+        upstream.request(1);
         call.request(1);
-        return tied.new FromClient();
+        return forwarded.new FromClient();
     }
 
     private final class FromClient extends ServerCall.Listener<Q> {
         @Override
         public void onMessage(Q message) {
-            onward.sendMessage(message);
+            upstream.sendMessage(message);
             synchronized (ForwardedCall.this) {
-                if (onward.isReady()) {
+                if (upstream.isReady()) {
                     call.request(1);
                 } else {
                     requestWanted = true;
@@ -54,20 +54,20 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
 
         @Override
         public void onHalfClose() {
-            onward.halfClose();
+            upstream.halfClose();
         }
 
         @Override
         public void onCancel() {
-            onward.cancel("the client cancelled", null);
+            upstream.cancel("the client cancelled", null);
         }
 
         @Override
         public void onReady() {
             synchronized (ForwardedCall.this) {
-                if (answerWanted) {
-                    answerWanted = false;
-                    onward.request(1);
+                if (responseWanted) {
+                    responseWanted = false;
+                    upstream.request(1);
                 }
             }
         }
@@ -83,9 +83,9 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
         call.sendMessage(message);
         synchronized (this) {
             if (call.isReady()) {
-                onward.request(1);
+                upstream.request(1);
             } else {
-                answerWanted = true;
+                responseWanted = true;
             }
         }
     }

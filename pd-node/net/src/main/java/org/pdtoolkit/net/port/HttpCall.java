@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An HTTP request that has arrived completely.
+ * A fully received HTTP request.
  *
- * @param method upper case as sent
- * @param target request target as sent: path and query, still percent-encoded
- * @param body whole body; must not be changed
- * @param client address of the caller
- * @param certificateName common name in the certificate of the caller; empty without one
- * @param gone completes, on the network loop, if the caller goes away before it has its answer;
- *     what was begun for it may be given up then
+ * @param method the method as sent, in upper case
+ * @param target the path and query as sent, still percent-encoded
+ * @param body the whole body; must not be modified
+ * @param client the client's address
+ * @param certificateName common name of the client certificate, or empty if there is none
+ * @param gone completes on the event loop if the client disconnects before the response, so that
+ *     the handler can cancel its work
  */
 public record HttpCall(
         String method,
@@ -28,7 +28,7 @@ public record HttpCall(
         fields = List.copyOf(fields);
     }
 
-    /** A call without a certificate. */
+    /** Creates a request without a client certificate. */
     public HttpCall(
             String method,
             String target,
@@ -39,24 +39,24 @@ public record HttpCall(
         this(method, target, fields, body, client, "", gone);
     }
 
-    /** The same call to another place. */
+    /** Returns a copy with a different path and query. */
     public HttpCall withTarget(String other) {
         return new HttpCall(method, other, fields, body, client, certificateName, gone);
     }
 
-    /** Path before the query, still percent-encoded. */
+    /** Returns the path without the query, still percent-encoded. */
     public String rawPath() {
         int question = target.indexOf('?');
         return question < 0 ? target : target.substring(0, question);
     }
 
-    /** What follows the question mark, still percent-encoded; empty without one. */
+    /** Returns the query string, still percent-encoded, or an empty string. */
     public String rawQuery() {
         int question = target.indexOf('?');
         return question < 0 ? "" : target.substring(question + 1);
     }
 
-    /** First value of a field. */
+    /** Returns the first value of a header. */
     public Optional<String> field(String name) {
         for (HttpField field : fields) {
             if (field.name().equalsIgnoreCase(name)) {

@@ -46,31 +46,35 @@ import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.work.FailureLog;
 
 /**
- * An HTTP/1.1 connection: hands complete requests, one at a time, to the {@link HttpHandler} and
- * writes its answers in order.
+ * An HTTP/1.1 connection. Passes complete requests to the {@link HttpHandler} one at a time and
+ * writes the responses in order.
  *
- * <p>The next request is read only after the answer to the one before is on its way, so that a
- * client that pipelines cannot pile up work. One read stays open while a request is under way, to
- * see the client go. A client that only closes its sending side still gets its answer. A close that
- * the port asks for while a request is under way waits for its answer.
+ * <p>The next request is read only after the previous response is written, so a pipelining client
+ * cannot queue unbounded work. One read stays pending during a request to detect a disconnect. A
+ * client that half-closes the connection still gets its response. A server-side close waits for the
+ * response in progress.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Runs on the connection's event loop.
  */
 final class HttpConnection extends ChannelDuplexHandler {
     private static final Logger LOG = LogManager.getLogger(HttpConnection.class);
     private static final String TEXT = "text/plain; charset=utf-8";
 
-    /** What proxies and gateways log for a client that did not wait. */
+    /** The status that proxies log when the client closed the connection before the response. */
     private static final int CLIENT_GONE = 499;
 
     private final HttpHandler handler;
     private final HttpDeadlines deadlines;
 
-    /** What one read brought beyond the request under way; nothing is read while it waits. */
+    /**
+     * Requests that arrived in the same read as the current one. Reading pauses until they are
+     * handled.
+     */
     private final Queue<Request> pipelined = new ArrayDeque<>();
 
     /**
-     * Of the client's certificate. Read when a request arrives: a closed channel has no handlers.
+     * Common name of the client certificate. Saved when a request arrives, because a closed channel
+     * has no SSL handler.
      */
     private volatile String certificateName = "";
 
@@ -159,7 +163,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         ctx.fireChannelWritabilityChanged();
     }
 
-    /** A body without an end would be written to nobody for ever; one with an end may end. */
+    /** Signals the disconnect and cancels a streamed body, which might otherwise never end. */
     private void clientLeft() {
         if (gone != null) {
             gone.complete(null);
@@ -201,7 +205,9 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    /** Passes a small request to the handler at once, and a large one when it is admitted. */
+    /**
+     * Passes a small request to the handler immediately, and a large one once the budget admits it.
+     */
     private CompletionStage<HttpReply> handle(
             ChannelHandlerContext ctx, Request request, CompletionStage<Void> clientGone) {
         ByteBuf body = request.message().content();
@@ -272,7 +278,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private void answer(ChannelHandlerContext ctx, HttpReply reply, Throwable failure) {
         if (failure != null && gone != null && gone.isDone()) {
-            LOG.debug("request given up: its client has gone", failure);
+            LOG.debug("request abandoned: the client disconnected", failure);
             write(ctx, HttpReply.of(CLIENT_GONE, TEXT, "context canceled\n"), true);
         } else if (failure != null) {
             FailureLog.record("http", failure);
@@ -292,7 +298,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             streaming = body;
             deadlines.answerPending();
             reply.stream().get().subscribe(body);
-            // A short one may be out already.
+            // The client may already be gone. Cancelling has no effect if the body is complete.
             if (inputEnded || !ctx.channel().isActive()) {
                 body.cancel();
             }
@@ -333,7 +339,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             deadlines.idle();
             ctx.read();
         } else {
-            // Not from here: answers that are ready at once would nest one in the other.
+            // Use a new task: handlers that respond immediately would otherwise recurse.
             ctx.executor().execute(() -> nextPipelined(ctx));
         }
     }
@@ -351,7 +357,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             ctx.write(message, promise);
             return;
         }
-        // The gRPC server asks its connections to close at once with a message of its own.
+        // The gRPC server sends its own command object to force a connection to close.
         ReferenceCountUtil.release(message);
         ctx.close(promise);
     }
@@ -359,7 +365,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         if (streaming != null) {
-            // It may have no end; the client sees that the body is not whole.
+            // A streamed body may never end, so do not wait. The client sees a truncated body.
             ctx.close(promise);
         } else if (underWay && ctx.channel().isActive() && closeAfterAnswer == null) {
             closeAfterAnswer = promise;
@@ -370,7 +376,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("connection of {} failed", ctx.channel().remoteAddress(), cause);
+        LOG.debug("connection from {} failed", ctx.channel().remoteAddress(), cause);
         ctx.close().addListener(ChannelFutureListener.CLOSE);
     }
 }

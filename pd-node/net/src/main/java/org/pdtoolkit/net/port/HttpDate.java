@@ -4,13 +4,16 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** The Date field of an answer. Netty's formatter would load the locale data, for 30 ms. */
+/**
+ * Formats the Date header. Netty's formatter is avoided because loading its locale data takes 30
+ * ms.
+ */
 final class HttpDate {
     private static final int DAY_AT = "Sun, ".length();
 
     private HttpDate() {}
 
-    /** With two digits for the day, as RFC 9110 section 5.6.7 wants it. */
+    /** Formats the time with a two-digit day, as RFC 9110 section 5.6.7 requires. */
     static String of(Instant time) {
         String text = DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));
         return text.charAt(DAY_AT + 1) == ' '

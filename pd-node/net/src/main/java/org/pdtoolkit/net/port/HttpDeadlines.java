@@ -7,11 +7,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes an HTTP/1.1 connection whose client is too slow: to begin a request, to finish it, or to
- * take the answer.
+ * Closes an HTTP/1.1 connection if the client takes too long to start a request, finish it, or read
+ * the response.
  *
- * <p>Stands in front of the parser, to see the first byte of a request. Thread: the connection's
- * network loop.
+ * <p>Precedes the HTTP decoder in the pipeline so that it sees the first byte of a request. Runs on
+ * the connection's event loop.
  */
 final class HttpDeadlines extends ChannelInboundHandlerAdapter {
     private final long requestMillis;
@@ -51,24 +51,24 @@ final class HttpDeadlines extends ChannelInboundHandlerAdapter {
         stop();
     }
 
-    /** A request is complete; its handler may take its time. */
+    /** Stops the timer when a request is complete. Handlers have no timeout. */
     void requestArrived() {
         stop();
-        // Bytes of the next request count from when it is asked for.
+        // Pipelined bytes must not start the request timer before idle() is called.
         arriving = true;
     }
 
-    /** The answer, or a piece of it, is being written. */
+    /** Starts the write timeout for a response or a chunk of it. */
     void answering() {
         closeIn(idleMillis);
     }
 
-    /** The client has taken all there is so far; the next piece may take its time. */
+    /** Stops the timer while waiting for the next chunk of a streamed response. */
     void answerPending() {
         stop();
     }
 
-    /** The answer is out. */
+    /** Starts the idle timeout after a response is written. */
     void idle() {
         arriving = false;
         closeIn(idleMillis);

@@ -1,4 +1,4 @@
 package org.pdtoolkit.net.port;
 
-/** One header field of an HTTP message. Names are compared without regard to case. */
+/** An HTTP header. Names are case-insensitive. */
 public record HttpField(String name, String value) {}

@@ -2,13 +2,13 @@ package org.pdtoolkit.net.port;
 
 import java.util.concurrent.CompletionStage;
 
-/** Answers the HTTP/1.1 requests of the client port. */
+/** Handles the HTTP/1.1 requests of the client port. */
 public interface HttpHandler {
     /**
-     * Answers one request. Requests of a connection come one at a time.
+     * Handles one request. The requests of a connection arrive one at a time.
      *
-     * <p>Thread: a network loop; must not block. The stage may complete on any thread; a failure is
-     * logged and becomes status 500 without its text.
+     * <p>Runs on an event loop and must not block. The stage may complete on any thread. A failed
+     * stage is logged and returns status 500 without the exception message.
      */
     CompletionStage<HttpReply> handle(HttpCall call);
 }

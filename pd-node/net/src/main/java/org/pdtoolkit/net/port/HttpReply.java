@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * An HTTP answer. {@code Content-Length}, {@code Transfer-Encoding}, {@code Date} and {@code
- * Connection} are the port's.
+ * An HTTP response. The port sets {@code Content-Length}, {@code Transfer-Encoding}, {@code Date}
+ * and {@code Connection}.
  *
- * @param body whole body, empty when it comes from {@code stream}; must not be changed afterwards
- * @param stream a body that comes piece by piece. The port subscribes once, asks for the next piece
- *     when the client has taken the one before, and cancels when the client goes away. An error
- *     ends the connection without the end of the body, so that the client sees that it is not whole
+ * @param body the whole body, or empty if {@code stream} is present; must not be modified
+ * @param stream a chunked body. The port subscribes once, requests a chunk whenever the connection
+ *     is writable, and cancels if the client disconnects. An error closes the connection without
+ *     the final chunk, so the client sees a truncated body
  */
 public record HttpReply(
         int status,
@@ -31,7 +31,7 @@ public record HttpReply(
         this(status, fields, body, Optional.empty());
     }
 
-    /** An answer without body and content type. */
+    /** Returns a response without a body or content type. */
     public static HttpReply empty(int status) {
         return new HttpReply(status, List.of(), NOTHING);
     }
@@ -44,13 +44,13 @@ public record HttpReply(
         return of(status, contentType, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** An answer whose body comes piece by piece. */
+    /** Returns a response with a chunked body. */
     public static HttpReply streamed(
             int status, List<HttpField> fields, Flow.Publisher<List<ByteBuffer>> stream) {
         return new HttpReply(status, fields, NOTHING, Optional.of(stream));
     }
 
-    /** This answer with one more field. */
+    /** Returns a copy with an additional header. */
     public HttpReply with(String name, String value) {
         List<HttpField> more = new ArrayList<>(fields);
         more.add(new HttpField(name, value));

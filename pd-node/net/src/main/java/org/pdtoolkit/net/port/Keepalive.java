@@ -14,7 +14,10 @@ public record Keepalive(long minTimeMillis, long intervalMillis, long timeoutMil
     /** etcd's defaults. */
     public static final Keepalive DEFAULT = new Keepalive(5_000, 7_200_000, 20_000);
 
-    /** Clients ping every 10 s, some without a call, which gRPC's defaults treat as abuse. */
+    /**
+     * Applies the settings. Clients ping every 10 s, some without an active call, which gRPC would
+     * reject by default.
+     */
     void applyTo(NettyServerBuilder builder) {
         builder.permitKeepAliveTime(minTimeMillis, TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)

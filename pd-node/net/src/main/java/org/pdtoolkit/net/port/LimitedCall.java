@@ -17,12 +17,12 @@ import org.pdtoolkit.net.work.FailureLog;
 /**
  * A gRPC call whose requests are subject to the {@link RequestBudget}.
  *
- * <p>Small requests reach the service directly. A large one is parsed and delivered on a worker,
- * and the call's later events queue behind it, so the service still sees one event at a time, in
- * order. A request keeps its share of the heap until the service asks for the next one or the call
- * ends. A refusal looks to the service like a cancellation.
+ * <p>Small requests reach the service directly. A large request is parsed and delivered on a
+ * worker, and the call's later events queue behind it, so the service still sees one event at a
+ * time, in order. A request keeps its share of the heap until the service asks for the next one or
+ * the call ends. The service sees a rejected request as a cancellation.
  *
- * <p>Thread: events come from the network loop; the service may respond from any thread.
+ * <p>Events arrive on the event loop; the service may respond from any thread.
  */
 final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
 
@@ -48,7 +48,8 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     }
 
     /** Returns {@code method} with the limits in front of its handler. */
-    @SuppressWarnings("unchecked") // The handler gets only what its own marshaller has parsed.
+    @SuppressWarnings(
+            "unchecked") // The handler only receives messages parsed by its own marshaller.
     static <Q, A> ServerMethodDefinition<Object, A> limit(
             ServerMethodDefinition<Q, A> method, RequestBudget budget) {
         ServerCallHandler<Object, A> handler =
@@ -64,7 +65,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     private ServerCall.Listener<Object> start(
             ServerCallHandler<Object, A> handler, Metadata headers) {
         service = handler.startCall(this, headers);
-        // A service that also reads from the wire keeps its state on the network loop.
+        // A service that uses a WireStream keeps its state on the event loop, so deliver there.
         WireStreams streams = getAttributes().get(WireStream.CONNECTION);
         WireStream wire = streams == null ? null : streams.started();
         delivery = wire == null ? budget.workers() : wire::later;

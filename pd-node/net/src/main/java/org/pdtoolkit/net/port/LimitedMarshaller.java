@@ -15,18 +15,18 @@ import java.io.UncheckedIOException;
 
 /**
  * Parses small gRPC requests and defers large ones. {@link #parse} returns the request, a {@link
- * Deferred} request, or the {@link Status} with which {@link LimitedCall} refuses it.
+ * Deferred} request, or the {@link Status} with which {@link LimitedCall} rejects it.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class LimitedMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
-    /** Bounds the time for which a compressed message is inflated on the network loop. */
+    /** Bounds the time that the event loop spends decompressing a message. */
     private static final int INFLATED_BYTES_MAX = 16 << 20;
 
     private final MethodDescriptor.Marshaller<Q> parser;
     private final RequestBudget budget;
 
-    /** Null for a message that is only forwarded. */
+    /** The request's protobuf type; null if the message is only forwarded. */
     private final Descriptor type;
 
     LimitedMarshaller(MethodDescriptor<Q, ?> method, RequestBudget budget) {
@@ -110,7 +110,7 @@ final class LimitedMarshaller<Q> implements MethodDescriptor.Marshaller<Object> 
         return Status.RESOURCE_EXHAUSTED.withDescription(refusal.getMessage());
     }
 
-    /** A large request that is still in its buffers. Must be closed. Thread: one at a time. */
+    /** A large request that has not been parsed yet. Must be closed. Not thread-safe. */
     record Deferred(
             LimitedMarshaller<?> marshaller,
             InputStream message,

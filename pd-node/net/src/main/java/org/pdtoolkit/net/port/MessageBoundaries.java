@@ -2,7 +2,7 @@ package org.pdtoolkit.net.port;
 
 import io.netty.buffer.ByteBuf;
 
-/** Follows the length prefixes of gRPC messages through the data frames of one stream. */
+/** Tracks where gRPC messages start and end in the DATA frames of one stream. */
 final class MessageBoundaries {
     static final int PREFIX_BYTES = 5;
 
@@ -30,7 +30,7 @@ final class MessageBoundaries {
         }
     }
 
-    /** Returns whether exactly this many messages have passed, and nothing of the next. */
+    /** Returns whether exactly this many messages have been seen, and no byte of the next. */
     boolean isAfter(long messages) {
         return begun == messages && prefixSeen == 0 && missing == 0;
     }

@@ -1,13 +1,13 @@
 package org.pdtoolkit.net.port;
 
 /**
- * What this node says about itself.
+ * The name, version and start time of this node.
  *
- * @param name name of the member
- * @param version version of the server, a semantic version without a leading {@code v}
- * @param gitHash commit of the build, empty when unknown
- * @param buildTime time of the build as text, empty when unknown
- * @param startTimestampSeconds Unix seconds at which the process started
+ * @param name the member name
+ * @param version the server's semantic version, without a leading {@code v}
+ * @param gitHash commit of the build, or empty if unknown
+ * @param buildTime formatted build time, or empty if unknown
+ * @param startTimestampSeconds process start time in Unix seconds
  */
 public record NodeInfo(
         String name,

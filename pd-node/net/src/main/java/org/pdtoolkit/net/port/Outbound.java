@@ -15,16 +15,18 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
- * Calls to servers whose host {@link URI} does not take for one, such as {@code tidb_pd_1}. gRPC
- * and Java's HTTP client both insist on a host that it does.
+ * Supports outgoing connections to host names that {@link URI} rejects, such as {@code tidb_pd_1}.
+ * Both gRPC and the JDK's HTTP client require a host that {@code URI} accepts.
  */
 public final class Outbound {
     private static final String SCHEME = "host";
 
     private Outbound() {}
 
-    /** A channel to this URL's host and port; who calls it chooses TLS or plain text. */
-    // There is no other way to give one channel a resolver that is an object and not a name.
+    /**
+     * Returns a channel builder for the URL's host and port. The caller chooses TLS or plaintext.
+     */
+    // Only the deprecated method can give a single channel its own resolver instance.
     @SuppressWarnings("deprecation")
     public static NettyChannelBuilder grpc(MemberUrl url) {
         if (isHost(url)) {
@@ -35,11 +37,11 @@ public final class Outbound {
     }
 
     /**
-     * The same place, with the address of the host instead of its name if need be; then it blocks
-     * for as long as the machine's resolver takes.
+     * Returns a URI that the JDK's HTTP client accepts. If {@link URI} rejects the host name,
+     * replaces it with its IP address, which blocks for the DNS lookup.
      *
-     * @param url with scheme, host and port, and what else a request needs
-     * @throws IllegalArgumentException it cannot be asked over HTTP
+     * @param url a full URL with scheme, host and port
+     * @throws IllegalArgumentException if the URL is malformed or its host cannot be resolved
      */
     public static URI http(String url) {
         URI uri = URI.create(url);
@@ -82,7 +84,7 @@ public final class Outbound {
         }
     }
 
-    /** Asks the machine's resolver again whenever a connection has failed. */
+    /** Resolves the host with the system resolver, and again after each connection failure. */
     private static final class Resolver extends NameResolver {
         private final MemberUrl url;
         private final Executor executor;

@@ -8,7 +8,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Messages as they are on the wire, for a caller that passes them on or reads them in its own way.
+ * A marshaller that leaves messages as raw bytes, for callers that forward them or parse them
+ * themselves.
  */
 public enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
     INSTANCE;

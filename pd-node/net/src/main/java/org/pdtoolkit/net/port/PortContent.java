@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a client port serves.
+ * The services and handlers of a client port.
  *
- * @param others finds the methods of services that are not in the list
- * @param tracers told of every gRPC call
- * @param filters told of every gRPC connection
- * @param bytes told of messages that gRPC, and so a tracer, does not see
+ * @param others fallback registry for methods that are not in {@code services}
+ * @param tracers notified of every gRPC call
+ * @param filters notified of every gRPC connection
+ * @param bytes notified of messages that bypass gRPC and its tracers
  */
 public record PortContent(
         List<BindableService> services,
@@ -43,9 +43,9 @@ public record PortContent(
     }
 
     /**
-     * Of a port that passes everything on.
+     * Returns the content of a proxy port, which forwards every request.
      *
-     * @param all finds every method there may be
+     * @param all provides a handler for any method name
      */
     public static PortContent forwarding(
             HandlerRegistry all, ServerTransportFilter filter, HttpHandler http) {
@@ -60,13 +60,13 @@ public record PortContent(
                 Keepalive.DEFAULT);
     }
 
-    /** The same with something that is told of every gRPC call, and of what passes gRPC by. */
+    /** Returns a copy with a tracer for gRPC calls and a counter for messages that bypass gRPC. */
     public PortContent tracedBy(ServerStreamTracer.Factory tracer, ByteCount passing) {
         return new PortContent(
                 services, others, List.of(tracer), filters, http, traffic, passing, keepalive);
     }
 
-    /** The same for addresses that are not for everything. */
+    /** Returns a copy that serves only the given protocols. */
     public PortContent only(Traffic wanted) {
         return new PortContent(services, others, tracers, filters, http, wanted, bytes, keepalive);
     }

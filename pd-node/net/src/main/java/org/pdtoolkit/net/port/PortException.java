@@ -1,6 +1,8 @@
 package org.pdtoolkit.net.port;
 
-/** The client port cannot be opened; the message names the address or file and says why. */
+/**
+ * Thrown if the client port cannot be opened. The message names the address or file and the cause.
+ */
 public final class PortException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,20 +3,19 @@ package org.pdtoolkit.net.port;
 import java.time.Duration;
 
 /**
- * Bounds of the client port.
+ * Limits and timeouts of the client port.
  *
- * @param connectionsMax open connections; a further one is closed at once
- * @param handshake time for the first bytes of a connection, the TLS handshake and the HTTP/2
- *     preface included
- * @param httpRequest time for one HTTP/1.1 request to arrive completely
- * @param httpIdle time a kept-alive HTTP/1.1 connection may stay without a request, and an answer
- *     may stay without progress
- * @param headerBytesMax request line and header fields, each
- * @param httpBodyBytesMax body of an HTTP/1.1 request
- * @param messageBytesMax one gRPC message
- * @param streamsMax concurrent calls on one HTTP/2 connection
- * @param closeGrace time that calls under way get when the port closes
- * @param ioThreads network loops
+ * @param connectionsMax maximum open connections; further connections are closed immediately
+ * @param handshake timeout for the first bytes of a connection, including the TLS handshake and the
+ *     HTTP/2 preface
+ * @param httpRequest timeout for receiving a complete HTTP/1.1 request
+ * @param httpIdle timeout for an idle HTTP/1.1 connection, and for a stalled response
+ * @param headerBytesMax maximum size of the request line, and of the headers
+ * @param httpBodyBytesMax maximum size of an HTTP/1.1 request body
+ * @param messageBytesMax maximum size of a gRPC message
+ * @param streamsMax maximum concurrent calls per HTTP/2 connection
+ * @param closeGrace time that calls in progress get to finish when the port closes
+ * @param ioThreads number of event loops
  */
 public record PortLimits(
         int connectionsMax,
@@ -43,13 +42,12 @@ public record PortLimits(
                 (int) Math.min(150 * MIB + (512 << 10), RequestBudget.PROCESS.requestBytesMax()),
                 1_000,
                 Duration.ofSeconds(2),
-                // Half the cores: a loop that serves several connections wakes up less often. With
-                // four clients on two cores one loop took 0.58 of the CPU of PD, two
-                // 0.78.
+                // Half the cores, because a loop with several connections wakes up less often. With
+                // four clients on two cores, one loop used 0.58 times PD's CPU and two used 0.78.
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
-    /** These bounds with others for gRPC. */
+    /** Returns a copy with a different gRPC message size limit and stream limit. */
     public PortLimits forMessages(int newMessageBytesMax, int newStreamsMax) {
         return new PortLimits(
                 connectionsMax,

@@ -17,15 +17,16 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * The one place that touches grpc-netty's internal interfaces.
+ * Installs a {@link ProtocolSniffer} on each connection. This is the only class that uses
+ * grpc-netty's internal interfaces.
  *
- * <p>grpc-netty gives each accepted connection to its protocol negotiator, which says when, and
- * with which attributes, the HTTP/2 handler may take over. Here the negotiator installs a {@link
- * ProtocolSniffer} instead and starts gRPC only once the client has shown that it speaks it. If the
- * hook goes away in a later grpc, this class and the sniffer are what has to be replaced.
+ * <p>grpc-netty passes each accepted connection to a protocol negotiator, which decides when the
+ * HTTP/2 handler takes over and with which attributes. This negotiator starts gRPC only after the
+ * client has sent the HTTP/2 preface. If a later grpc version removes the hook, this class and the
+ * sniffer must be replaced.
  */
 final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
-    // Held: java.util.logging forgets levels of loggers that nobody refers to.
+    // Strong references, because java.util.logging drops the level of an unreferenced logger.
     private static final Logger CONNECTION_LOG =
             Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 
@@ -34,14 +35,14 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private static final Logger MESSAGE_LOG = Logger.getLogger("io.grpc.netty.NettyServerStream");
 
     static {
-        // Without these a stack trace is printed for every malformed HTTP/2 frame of a stranger,
-        // every client that leaves before it has read its answer, and every message too large.
+        // Otherwise gRPC logs a stack trace for every malformed HTTP/2 frame, early client
+        // disconnect and oversized message.
         CONNECTION_LOG.setLevel(Level.WARNING);
         STREAM_LOG.setLevel(Level.SEVERE);
         MESSAGE_LOG.setLevel(Level.SEVERE);
     }
 
-    /** So many flushes may become one. */
+    /** Maximum number of flushes to coalesce. */
     private static final int FLUSHES_MAX = 64;
 
     private final ConnectionSetup setup;
@@ -66,15 +67,15 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     @Override
     public void close() {
-        // Nothing is held per server.
+        // No per-server resources to release.
     }
 
     /**
-     * Puts gRPC behind the sniffer and tells it who the client is.
+     * Adds the gRPC handler after the sniffer and passes it the connection's attributes.
      *
-     * <p>Go's clients send a ping with nearly every request, and gRPC would acknowledge it in a
-     * packet of its own just before the answer. What is written in one turn of the network loop
-     * leaves at its end, together.
+     * <p>Go clients send a ping with nearly every request, and gRPC would acknowledge it in a
+     * separate packet just before the response. Flushes are therefore coalesced until the end of
+     * each event loop iteration.
      */
     private static void startGrpc(
             ChannelHandlerContext sniffer, GrpcHttp2ConnectionHandler grpc, ConnectionSetup setup) {

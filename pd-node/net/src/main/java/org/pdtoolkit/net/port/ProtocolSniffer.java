@@ -18,16 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * First handler of each connection: tells HTTP/2 from HTTP/1.1 by the first bytes and lets go.
+ * The first handler of each connection. Detects HTTP/2 or HTTP/1.1 from the first bytes, installs
+ * the matching handlers and removes itself.
  *
- * <p>HTTP/2 with prior knowledge begins with a fixed preface that no HTTP/1.1 request can begin
- * with. gRPC takes over only when the preface and the header of the client's first SETTINGS frame
- * are here, so that one deadline covers clients that send nothing, garbage, or half a greeting.
- * Whatever begins otherwise gets the HTTP/1.1 pipeline, whose parser answers garbage with 400.
+ * <p>HTTP/2 with prior knowledge starts with a fixed preface that is not a valid HTTP/1.1 request.
+ * gRPC takes over only after the preface and the header of the first SETTINGS frame have arrived,
+ * so one timeout covers clients that send nothing, garbage or a partial preface. All other
+ * connections get the HTTP/1.1 pipeline, which responds to garbage with 400.
  *
- * <p>Behind TLS the bytes decide as well; ALPN has then already told the client what to send.
+ * <p>Detection works the same way over TLS, where ALPN has already told the client which protocol
+ * to use.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Runs on the connection's event loop.
  */
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final byte[] PREFACE =
@@ -44,9 +46,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final ByteBuf HTTP_ON_GRPC =
             Unpooled.unreleasableBuffer(
                     Unpooled.copiedBuffer(
-                            "HTTP/1.0 400 Bad Request\r\n\r\n"
-                                    + "Only gRPC is served here; HTTP is at the"
-                                    + " listen-client-http-urls of this member.\n",
+                            "HTTP/1.0 400 Bad Request\r\n\r\nThis address serves only"
+                                    + " gRPC. Send HTTP requests to this member's"
+                                    + " listen-client-http-urls.\n",
                             StandardCharsets.US_ASCII));
 
     private final ConnectionSetup setup;
@@ -73,7 +75,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         }
     }
 
-    /** Listens to the client, who has to begin within a time. */
+    /** Starts the handshake timeout and begins reading. */
     private void begin(ChannelHandlerContext ctx) {
         deadline =
                 ctx.executor()
@@ -106,14 +108,14 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         }
         if (in.readableBytes() >= PREFACE.length + FRAME_HEADER_BYTES) {
             startGrpc.accept(ctx);
-            // Removal hands the bytes read so far to the handler behind.
+            // Removing this decoder passes its buffered bytes to the next handler.
             ctx.pipeline().remove(this);
         }
     }
 
     private void startHttp(ChannelHandlerContext ctx) {
         ChannelPipeline pipeline = ctx.pipeline();
-        // grpc's own last handler would hold back whatever is written through the channel.
+        // Remove gRPC's buffering handler, which would hold back all writes to the channel.
         while (pipeline.last() != this) {
             pipeline.removeLast();
         }
@@ -130,11 +132,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A failed handshake or a reset connection: nobody is left to tell.
+        // After a failed handshake or a connection reset, no error can be sent to the client.
         ctx.close();
     }
 
-    /** Starts TLS, or tells a client that speaks HTTP in the clear what is wrong. */
+    /** Starts TLS, or sends an error to a client that uses plain HTTP. */
     private static final class TlsGate extends OptionalSslHandler {
         TlsGate(SslContext tls) {
             super(tls);
@@ -146,7 +148,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         }
     }
 
-    /** Answers once in the clear and closes. */
+    /** Sends a plaintext error response and closes the connection. */
     private static final class PlainClientRefusal extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {

@@ -14,23 +14,23 @@ import java.util.function.LongSupplier;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * Bounds the memory that large requests use, alone and together, and keeps them off the network
- * loops. LIMITS.md states the limits for users.
+ * Bounds the memory that large requests use, individually and in total, and keeps them off the
+ * event loops. LIMITS.md states the limits for users.
  *
  * <p>A request uses memory in two stages. While it arrives and waits, its bytes are buffered off
- * the heap; the request is refused when the buffers are full. Then its values are counted, without
- * being built, and the request is admitted once the estimated size of its parsed form fits into the
- * heap budget. A request that fits passes larger ones that wait.
+ * the heap, and it is rejected if the buffers are full. Then its values are counted without being
+ * built, and the request is admitted once the estimated size of its parsed form fits into the heap
+ * budget. A request that fits overtakes larger waiting ones.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class RequestBudget {
-    /** A request within both of these limits is parsed on its network loop and not accounted. */
+    /** A request within both limits is parsed on its event loop and not charged to the budget. */
     static final int SMALL_BYTES = 16 << 10;
 
     static final int SMALL_VALUES = 512;
 
-    /** A value takes at least two bytes, so a request of this size is small without a count. */
+    /** A value takes at least two bytes, so a request up to this size needs no value count. */
     static final int UNCOUNTED_BYTES = 2 * SMALL_VALUES;
 
     /** Heap per byte of a request: its copy, the parser's buffers and the parsed strings. */
@@ -47,7 +47,7 @@ final class RequestBudget {
             new RequestBudget(
                     Runtime.getRuntime().maxMemory(),
                     Duration.ofSeconds(20),
-                    // Connections and their streams bound the queue.
+                    // The connection and stream limits bound the queue.
                     new BackgroundPool("large-request", THREADS, Integer.MAX_VALUE).executor());
 
     private final long bufferedMax;
@@ -84,7 +84,7 @@ final class RequestBudget {
         return new Buffer();
     }
 
-    /** Accounts for the buffered bytes of one request. Thread: one at a time. */
+    /** Accounts for the buffered bytes of one request. Not thread-safe. */
     final class Buffer {
         private long reserved;
 

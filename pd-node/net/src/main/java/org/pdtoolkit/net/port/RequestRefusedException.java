@@ -11,15 +11,16 @@ final class RequestRefusedException extends RuntimeException {
         this.httpStatus = httpStatus;
     }
 
-    /** Returns the refusal of a request that would be refused again. */
+    /** Returns a permanent rejection: a retry would fail too. */
     static RequestRefusedException tooLarge(String reason) {
         return new RequestRefusedException(413, "request too large: " + reason);
     }
 
-    /** Returns the refusal of a request that may succeed later. */
+    /** Returns a temporary rejection: a retry may succeed. */
     static RequestRefusedException busy() {
         return new RequestRefusedException(
-                429, "too many large requests: their share of the heap is in use; retry later");
+                429,
+                "too many large requests in progress: their memory budget is used up; retry later");
     }
 
     int httpStatus() {

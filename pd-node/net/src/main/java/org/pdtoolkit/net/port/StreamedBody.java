@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.concurrent.Flow;
 
 /**
- * Writes a body that comes piece by piece, and asks for the next piece only when the connection has
- * room: what a slow client has not taken stays with its source.
+ * Writes a chunked response body with backpressure: requests the next chunk only when the
+ * connection is writable.
  *
- * <p>Thread: the connection's network loop; the publisher may call from any thread.
+ * <p>Runs on the connection's event loop; the publisher may call from any thread.
  */
 final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
     private final ChannelHandlerContext ctx;
@@ -22,11 +22,11 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
     private boolean asked;
     private boolean cancelled;
 
-    /** Pieces written and not yet taken by the connection. */
+    /** Number of chunks written but not yet flushed to the socket. */
     private int unflushed;
 
     /**
-     * @param ended called on the network loop when the whole body is out
+     * Creates a writer that calls {@code ended} on the event loop once the whole body is written.
      */
     StreamedBody(ChannelHandlerContext ctx, HttpDeadlines deadlines, Runnable ended) {
         this.ctx = ctx;
@@ -74,7 +74,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
         more();
     }
 
-    /** Asks for a piece if there is room for it and none is on its way. */
+    /** Requests a chunk if the connection is writable and no request is outstanding. */
     void more() {
         if (subscription != null && !asked && !cancelled && ctx.channel().isWritable()) {
             asked = true;
@@ -104,7 +104,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                 });
     }
 
-    /** The client has gone: nothing more is wanted, and the connection ends. */
+    /** Cancels the subscription and closes the connection after the client has disconnected. */
     void cancel() {
         if (cancelled) {
             return;

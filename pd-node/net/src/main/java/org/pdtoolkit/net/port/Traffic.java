@@ -3,11 +3,10 @@ package org.pdtoolkit.net.port;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 
 /**
- * What the addresses of a port are for.
+ * The protocols that a port serves.
  *
- * <p>Where both are served, a client behind TLS that offers both protocols gets HTTP/1.1: clients
- * of the REST API (Go's among them) offer both and expect it to be answered, while gRPC clients
- * offer HTTP/2 only.
+ * <p>If a port serves both and a TLS client offers both, ALPN selects HTTP/1.1. REST clients,
+ * including Go's, offer both, while gRPC clients offer only HTTP/2.
  */
 public enum Traffic {
     ALL(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2),
@@ -20,7 +19,7 @@ public enum Traffic {
         this.protocols = protocols;
     }
 
-    /** Names for the TLS handshake, the preferred one first. */
+    /** Returns the ALPN protocol names in order of preference. */
     String[] protocols() {
         return protocols.clone();
     }

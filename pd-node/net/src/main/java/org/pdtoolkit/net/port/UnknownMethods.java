@@ -12,14 +12,14 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Refuses calls that no service has, in the words of Go's gRPC, which clients and people know.
+ * Rejects calls to unknown services and methods with the same messages as grpc-go.
  *
- * <p>Thread: network loops.
+ * <p>Runs on the event loops.
  */
 final class UnknownMethods extends HandlerRegistry {
     private final Set<String> services = new HashSet<>();
 
-    /** Adds the name of a service that is there; before the port opens. */
+    /** Registers the name of an existing service. Must be called before the port opens. */
     void add(String service) {
         services.add(service);
     }
@@ -45,7 +45,7 @@ final class UnknownMethods extends HandlerRegistry {
                 });
     }
 
-    /** Nothing is read of such a call. */
+    /** A marshaller that ignores the message. */
     private enum NoMessage implements MethodDescriptor.Marshaller<InputStream> {
         INSTANCE;
 

@@ -15,11 +15,14 @@ import java.io.InputStream;
  * count ends at malformed input, because the real parser fails there too.
  */
 final class ValueCounter {
-    /** Jackson's default limits on depth and lengths are at least those of every real parser. */
+    /**
+     * Jackson's default depth and length limits are at least as high as those of the server's
+     * parsers.
+     */
     private static final JsonFactory JSON =
             JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
 
-    /** Deeper than any protobuf parser of the server goes. */
+    /** Higher than the nesting limit of every protobuf parser in the server. */
     private static final int MESSAGE_DEPTH_MAX = 1_000;
 
     /** protobuf keeps a map entry and five lists for an unknown field. */
@@ -53,9 +56,7 @@ final class ValueCounter {
         }
     }
 
-    /**
-     * @param type null inside an unknown group
-     */
+    /** Counts the fields of one message. {@code type} is null inside an unknown group. */
     private void fields(CodedInputStream in, Descriptor type, int depth) throws IOException {
         if (depth > MESSAGE_DEPTH_MAX) {
             throw new IOException("nested too deeply");

@@ -13,14 +13,15 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Optional;
 
 /**
- * A stream of a gRPC call whose messages a service may take as they come off the wire. Unpacking a
- * message, running it through gRPC's layers and packing the answer costs several times as much as
- * giving out a timestamp.
+ * Gives a service direct access to the HTTP/2 stream of a gRPC call. Decoding a message,
+ * dispatching it through gRPC and encoding the response costs several times as much as allocating a
+ * timestamp.
  *
- * <p>gRPC begins and ends the call and delivers whatever the service leaves to it. The order stays:
- * a {@link Reader} is asked only while gRPC has nothing of this stream that it has not delivered.
+ * <p>gRPC still starts and ends the call, and delivers the messages that the service declines.
+ * Order is preserved: a {@link Reader} receives messages only while gRPC has no undelivered message
+ * of this stream.
  *
- * <p>Thread: the connection's network loop; {@link #later} and {@link #nextTurn} any.
+ * <p>Confined to the connection's event loop, except for {@link #later} and {@link #nextTurn}.
  */
 public final class WireStream {
     static final Attributes.Key<WireStreams> CONNECTION = Attributes.Key.create("wire-streams");
@@ -31,18 +32,21 @@ public final class WireStream {
     private static final int TAKEN_BYTES_MAX = 256 << 10;
 
     /**
-     * The window of a stream whose messages are put aside. gRPC widens it up to 8 MiB, and what a
-     * hundred stores have sent ahead would fill the heap.
+     * Flow-control window of a stream whose messages are queued. gRPC would grow the window to 8
+     * MiB, and the queued messages of a hundred stores would then fill the heap.
      */
     static final int KEPT_BYTES_MAX = 32 << 10;
 
-    /** Takes messages. */
+    /** Consumes messages directly from the stream. */
     public interface Reader {
         /**
-         * @param data holds the message; good for the length of this call
-         * @param from where it begins
-         * @param until where it ends
-         * @return false to have gRPC deliver it, and all that come until the next {@link #read}
+         * Offers one message to the reader.
+         *
+         * @param data contains the message; valid only during this call
+         * @param from start index of the message
+         * @param until end index of the message, exclusive
+         * @return false to have gRPC deliver this message and all later ones until the next {@link
+         *     #read}
          */
         boolean take(ByteBuf data, int from, int until);
     }
@@ -56,19 +60,19 @@ public final class WireStream {
     private final ProbePacer probes;
     private Reader reader;
 
-    /** Whether messages that come in parts are put together for the reader. */
+    /** Whether messages that span frames are reassembled for the reader. */
     private boolean whole;
 
-    /** The beginning of a message whose rest is still to come; null: none. */
+    /** The start of an incomplete message, or null. */
     private ByteBuf begun;
 
-    /** Bytes that the reader keeps of the messages of this frame. */
+    /** Bytes that the reader has queued while the current frame was processed. */
     private int kept;
 
-    /** Bytes that were released before they were kept. */
+    /** Bytes of queued messages that were already returned to the flow-control window. */
     private int early;
 
-    /** Messages that gRPC has got, the last one perhaps not whole. */
+    /** Tracks the messages passed to gRPC. The last one may be incomplete. */
     private final MessageBoundaries passed = new MessageBoundaries();
 
     WireStream(
@@ -88,27 +92,27 @@ public final class WireStream {
     }
 
     /**
-     * The stream of a call, if it came over the network. To be asked for while the call is being
-     * started, on the thread that does it.
+     * Returns the stream of a call, or empty for an in-process call. Must be called while the call
+     * is being started, on the same thread.
      */
     public static Optional<WireStream> of(ServerCall<?, ?> call) {
         return Optional.ofNullable(call.getAttributes().get(CONNECTION)).map(WireStreams::starting);
     }
 
-    /** Runs something on the network loop, behind the answers that gRPC has taken so far. */
+    /** Runs a task on the event loop, after the responses already submitted to gRPC. */
     public void later(Runnable task) {
         context.executor().execute(task);
     }
 
-    /** Runs something on the network loop when its turn has come; see {@link Backlog}. */
+    /** Queues a low-priority task for the event loop; see {@link Backlog}. */
     public void nextTurn(Runnable task) {
         Backlog.add(context.executor(), task);
     }
 
     /**
-     * Lets {@code taker} have the messages from here on, unless gRPC still has some.
+     * Passes subsequent messages to {@code taker}, unless gRPC still has undelivered messages.
      *
-     * @param delivered messages that gRPC has delivered so far
+     * @param delivered number of messages that gRPC has delivered so far
      */
     public void read(long delivered, Reader taker) {
         if (passed.isAfter(delivered)) {
@@ -118,8 +122,9 @@ public final class WireStream {
     }
 
     /**
-     * Lets {@code taker} have all messages of a call that has just begun, however they are cut into
-     * frames. It must take each; a compressed or large one, and all after it, go to gRPC.
+     * Passes all messages of a new call to {@code taker}, reassembling those that span frames. The
+     * reader must accept every message. A compressed or large message, and all later ones, go to
+     * gRPC.
      */
     public void readAll(Reader taker) {
         reader = taker;
@@ -127,14 +132,17 @@ public final class WireStream {
     }
 
     /**
-     * To be called for a message that is taken but only put aside: until {@link #release} the
-     * client may send so much less.
+     * Marks a message as queued. Its bytes count against the client's flow-control window until
+     * {@link #release}.
      */
     public void keep(int size) {
         kept += size;
     }
 
-    /** What was kept is dealt with. Thread: the network loop. */
+    /**
+     * Returns the bytes of processed messages to the flow-control window. Must run on the event
+     * loop.
+     */
     public void release(int size) {
         int before = Math.min(early, size);
         early -= before;
@@ -148,7 +156,7 @@ public final class WireStream {
                 context.flush();
             }
         } catch (Http2Exception e) {
-            throw new IllegalStateException("more released than kept", e);
+            throw new IllegalStateException("released more bytes than were queued", e);
         }
     }
 
@@ -157,20 +165,20 @@ public final class WireStream {
         probes.delayNext();
     }
 
-    /** Whether the client reads what it is sent. */
+    /** Returns whether the connection and the stream's flow-control window can accept more data. */
     public boolean isWritable() {
         return context.channel().isWritable() && encoder.flowController().isWritable(stream);
     }
 
-    /** A buffer with room for the length of the answer, to be filled and sent. */
+    /** Allocates a response buffer with space reserved for gRPC's length prefix. */
     public ByteBuf answer(int sizeMax) {
         return context.alloc().directBuffer(PREFIX_BYTES + sizeMax).writeZero(PREFIX_BYTES);
     }
 
     /**
-     * Sends an answer at the end of this turn of the loop.
+     * Writes a response, which is flushed at the end of this event loop iteration.
      *
-     * @param message of {@link #answer}; belongs to this stream from now on
+     * @param message a buffer from {@link #answer}; the stream takes ownership
      */
     public void send(ByteBuf message) {
         int size = message.readableBytes() - PREFIX_BYTES;
@@ -182,9 +190,9 @@ public final class WireStream {
     }
 
     /**
-     * Gives the reader what it wants of {@code data} and moves on behind that.
+     * Offers the messages in {@code data} to the reader and skips those that it consumes.
      *
-     * @return bytes that are dealt with
+     * @return the number of bytes to return to the flow-control window
      */
     int take(ByteBuf data) throws Http2Exception {
         if (reader == null) {
@@ -197,7 +205,7 @@ public final class WireStream {
             begun = null;
         }
         while (reader != null && source.isReadable() && takeOne(source)) {
-            // The next one.
+            // takeOne does the work.
         }
         if (reader != null && source.isReadable()) {
             begun = source == data ? Unpooled.buffer(size).writeBytes(data) : source;
@@ -206,12 +214,13 @@ public final class WireStream {
         }
         int dealtWith = size - data.readableBytes() - kept;
         kept = 0;
-        // The beginning of a message that is kept came earlier, and the client was let go on.
+        // A queued message began in an earlier frame, whose bytes were already returned to the
+        // window.
         early += Math.max(0, -dealtWith);
         return Math.max(0, dealtWith);
     }
 
-    /** False when gRPC is to go on, or the rest of the message is still to come. */
+    /** Returns false if the next message is incomplete or must go to gRPC. */
     private boolean takeOne(ByteBuf data) throws Http2Exception {
         int from = data.readerIndex() + PREFIX_BYTES;
         int size = plainSize(data);
@@ -226,7 +235,7 @@ public final class WireStream {
         return false;
     }
 
-    /** Whether a message that could not be taken is compressed or large. */
+    /** Returns whether the next message is compressed or too large for the reader. */
     private boolean isForGrpc(ByteBuf data) {
         int at = data.readerIndex();
         return data.getByte(at) != 0
@@ -237,12 +246,14 @@ public final class WireStream {
     private void leaveToGrpc(ByteBuf frame, int size) throws Http2Exception {
         if (size > frame.writerIndex()) {
             throw Http2Exception.streamError(
-                    stream.id(), Http2Error.CANCEL, "a message too large, or compressed");
+                    stream.id(), Http2Error.CANCEL, "message is compressed or too large");
         }
         frame.readerIndex(frame.writerIndex() - size);
     }
 
-    /** Size of the message that comes next; negative if it is not whole, or compressed. */
+    /**
+     * Returns the size of the next message, or a negative number if it is incomplete or compressed.
+     */
     private static int plainSize(ByteBuf data) {
         int at = data.readerIndex();
         if (data.readableBytes() < PREFIX_BYTES || data.getByte(at) != 0) {
@@ -252,7 +263,7 @@ public final class WireStream {
         return size <= data.readableBytes() - PREFIX_BYTES ? size : -1;
     }
 
-    /** Notes what gRPC gets, to know where messages begin. */
+    /** Records the bytes passed to gRPC, to track message boundaries. */
     void pass(ByteBuf data) {
         passed.advance(data);
     }

@@ -12,9 +12,10 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 
 /**
- * The streams of one connection: sees each frame before gRPC does.
+ * Intercepts the HTTP/2 frames of one connection before gRPC and routes them to each {@link
+ * WireStream}.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Runs on the connection's event loop.
  */
 final class WireStreams extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler grpc;
@@ -25,7 +26,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private final int sizeMax;
     private final ProbePacer probes = new ProbePacer();
 
-    /** Whose headers gRPC is looking at; it starts the call meanwhile. */
+    /** The stream whose HEADERS frame gRPC is processing. gRPC starts the call during that time. */
     private Http2Stream starting;
 
     private ChannelHandlerContext context;
@@ -54,9 +55,9 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private record Inbound(MessageBoundaries boundaries, RequestBudget.Buffer buffer) {}
 
     /**
-     * Puts itself between the frames of a connection and gRPC.
+     * Installs a new instance in front of gRPC's frame listener.
      *
-     * @param sizeMax of a message that gRPC would take
+     * @param sizeMax gRPC's maximum message size
      */
     static WireStreams before(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
         WireStreams streams = new WireStreams(grpc, bytes, sizeMax);
@@ -75,7 +76,9 @@ final class WireStreams extends Http2FrameListenerDecorator {
         super.onPingRead(ctx, data);
     }
 
-    /** The stream of the call that is being started, or null. */
+    /**
+     * Creates the stream for the call that is being started; returns null if there is no such call.
+     */
     WireStream starting() {
         if (starting == null || !context.executor().inEventLoop()) {
             return null;
@@ -86,7 +89,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
         return stream;
     }
 
-    /** Returns what {@link #starting} has given to the call that is being started, or null. */
+    /** Returns the stream that {@link #starting} created for the call being started, or null. */
     WireStream started() {
         return starting == null ? null : starting.getProperty(key);
     }

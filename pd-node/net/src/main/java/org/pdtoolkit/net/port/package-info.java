@@ -1,7 +1,6 @@
 /**
- * The client port: one listening address that speaks gRPC and HTTP/1.1, in the clear or behind TLS.
- * The one use of grpc-netty's internal interfaces is {@link
- * org.pdtoolkit.server.port.PortNegotiator}. Start with {@link
- * org.pdtoolkit.server.port.ClientPort}.
+ * The client port, which serves gRPC and HTTP/1.1 on one address, with or without TLS. Start with
+ * {@link org.pdtoolkit.net.port.ClientPort}. Only {@link org.pdtoolkit.net.port.PortNegotiator}
+ * uses grpc-netty's internal interfaces.
  */
 package org.pdtoolkit.net.port;

@@ -9,13 +9,12 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Who may ask from a browser, and by which name.
+ * The CORS origins and the host allowlist of a port.
  *
- * @param origins origins whose pages may read the answers; {@code *} stands for all
- * @param hosts names and addresses by which the port may be called; {@code *} stands for all. It
- *     keeps pages of others from reaching a node by a name that they let point to it, so it is not
- *     asked where TLS already proves the name
- * @param tls whether the port speaks TLS
+ * @param origins origins that may read responses from a browser; {@code *} allows all
+ * @param hosts allowed values of the Host header; {@code *} allows all. The list prevents DNS
+ *     rebinding attacks and is not checked with TLS, which already verifies the host name
+ * @param tls whether the port uses TLS
  */
 public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
     private static final String ALL = "*";
@@ -25,7 +24,7 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
         hosts = Set.copyOf(hosts);
     }
 
-    /** The defaults: everybody. */
+    /** Returns the default rules, which allow all origins and hosts. */
     public static AccessRules open() {
         return new AccessRules(Set.of(ALL), Set.of(ALL), false);
     }
@@ -42,14 +41,14 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
         return Optional.of(Replies.plain(row.httpStatus(), row.text(host) + "\n"));
     }
 
-    /** Without the port, and without the brackets of an IPv6 address. */
+    /** Strips the port, and the brackets of an IPv6 address. */
     private static String hostName(String host) {
         int end = host.startsWith("[") ? host.indexOf(']') : host.indexOf(':');
         int begin = host.startsWith("[") ? 1 : 0;
         return end < 0 ? host : host.substring(begin, end);
     }
 
-    /** The answer with the fields that let a page of the caller's origin read it. */
+    /** Adds the CORS headers to a response if the request's origin is allowed. */
     public HttpReply withFields(HttpCall call, HttpReply reply) {
         String allowed = ALL;
         if (!origins.contains(ALL)) {

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.port.HttpReply;
 
-/** A request whose body, or an id in whose path, cannot be read; in the words of Go's decoders. */
+/**
+ * Thrown if a request's body, or an id in its path or query, cannot be parsed. The response has the
+ * same JSON structure as PD's.
+ */
 public final class BadBody extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,7 +20,9 @@ public final class BadBody extends RuntimeException {
     private final transient GoJson.Content data;
 
     /**
-     * @param offset bytes up to and with the offending one; 0 when unknown
+     * Creates an exception for a parse error.
+     *
+     * @param offset position of the error in the body, counted from 1; 0 if unknown
      */
     public BadBody(String text, long offset) {
         this(text, data(text, offset));
@@ -41,7 +46,10 @@ public final class BadBody extends RuntimeException {
                 });
     }
 
-    /** The fields of Go's error, which has more of them for a value of another type. */
+    /**
+     * Returns the {@code data} object of the response: the fields of Go's {@code
+     * UnmarshalTypeError} for a type mismatch, otherwise the offset.
+     */
     private static GoJson.Content data(String text, long offset) {
         Matcher unfit = UNFIT.matcher(text);
         return json -> {
@@ -60,7 +68,7 @@ public final class BadBody extends RuntimeException {
         };
     }
 
-    /** The form that most of PD's pages have for it. */
+    /** Returns the 400 response that most PD endpoints send for invalid input. */
     public HttpReply reply() {
         return Replies.coded(400, "input", getMessage(), data);
     }

@@ -7,13 +7,13 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 
 /**
- * Redirects a path with repeated slashes or dot segments to its clean form. Clients rely on it: a
- * base URL that ends in a slash makes each of their requests begin with two.
+ * Redirects a path with repeated slashes or dot segments to its canonical form. Clients depend on
+ * this: if their base URL ends in a slash, every request path starts with two.
  */
 final class CleanPath {
     private CleanPath() {}
 
-    /** The redirect, or nothing when the path is clean. */
+    /** Returns the redirect, or empty if the path is already canonical. */
     static Optional<HttpReply> redirect(HttpCall call, String path) {
         String clean = clean(path);
         return clean.equals(path) ? Optional.empty() : Optional.of(to(call, clean));
@@ -23,7 +23,7 @@ final class CleanPath {
         return to(call, path, 307, "Temporary Redirect");
     }
 
-    /** For good, as far as the method allows that. */
+    /** Returns a permanent redirect (301) for GET, and a 307 for other methods. */
     static HttpReply moved(HttpCall call, String path) {
         return call.method().equals("GET")
                 ? to(call, path, 301, "Moved Permanently")
@@ -42,7 +42,9 @@ final class CleanPath {
                 .with("Location", location);
     }
 
-    /** Always begins with exactly one slash; keeps a slash at the end. */
+    /**
+     * Returns the canonical path, which starts with exactly one slash and keeps a trailing slash.
+     */
     static String clean(String path) {
         Deque<String> kept = new ArrayDeque<>();
         for (String segment : path.split("/")) {

@@ -17,8 +17,8 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Writes JSON byte for byte as PD's encoder does: an indent of two blanks, a newline at the end,
- * {@code <}, {@code >} and {@code &} escaped, hex digits in lower case.
+ * Writes JSON byte for byte like PD's encoder: two-space indent, a trailing newline, {@code <},
+ * {@code >} and {@code &} escaped, and lower-case hex digits.
  */
 public final class GoJson {
     private static final JsonFactory FACTORY =
@@ -41,7 +41,7 @@ public final class GoJson {
         void write(JsonGenerator json) throws IOException;
     }
 
-    /** Indented, newline at the end. */
+    /** Encodes with a two-space indent and a trailing newline. */
     public static byte[] indented(Content content) {
         return indented(
                 TWO_BLANKS,
@@ -51,7 +51,7 @@ public final class GoJson {
                 });
     }
 
-    /** As the second API writes it: an indent of four blanks, no newline at the end. */
+    /** Encodes like the v2 API: a four-space indent and no trailing newline. */
     public static byte[] indentedWide(Content content) {
         return indented(FOUR_BLANKS, content);
     }
@@ -70,12 +70,12 @@ public final class GoJson {
         return out.toByteArray();
     }
 
-    /** A text as a JSON string without a newline behind it. */
+    /** Encodes a JSON string without a trailing newline. */
     public static byte[] compact(String text) {
         return compact(json -> json.writeString(text));
     }
 
-    /** Without blanks and without a newline at the end. */
+    /** Encodes without whitespace or a trailing newline. */
     public static byte[] compact(Content content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
@@ -86,7 +86,7 @@ public final class GoJson {
         return out.toByteArray();
     }
 
-    /** One value in the form of {@link org.pdtoolkit.wire.JsonTree}. */
+    /** Writes a value in the representation of {@link org.pdtoolkit.wire.JsonTree}. */
     public static void value(JsonGenerator json, Object value) throws IOException {
         if (value instanceof Map<?, ?> fields) {
             json.writeStartObject();
@@ -115,8 +115,9 @@ public final class GoJson {
     }
 
     /**
-     * Formats a number as Go does: without a point when it has no fraction. JSON has no NaN and no
-     * infinity, so these become 0 and the largest finite number; one of them must not fail a list.
+     * Formats a number like Go, without a decimal point if it is whole. JSON cannot represent NaN
+     * or infinity, so they become 0 and the largest finite number instead of failing the whole
+     * response.
      */
     static String number(double value) {
         if (!Double.isFinite(value)) {
@@ -135,7 +136,7 @@ public final class GoJson {
         json.writeNumber(Long.toUnsignedString(value));
     }
 
-    /** Leaves the field out when the text is empty. */
+    /** Writes a string field unless the value is empty, like Go's {@code omitempty}. */
     public static void optionalField(JsonGenerator json, String name, String value)
             throws IOException {
         if (!value.isEmpty()) {

@@ -4,14 +4,17 @@ import java.util.Set;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Numbers in paths and queries, refused in the words of Go's package strconv. */
+/**
+ * Parses numbers and booleans in paths and queries, with the syntax and error messages of Go's
+ * strconv.
+ */
 public final class GoNumbers {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
     private GoNumbers() {}
 
-    /** An id, which has no sign. */
+    /** Parses an unsigned 64-bit id. */
     public static long id(String text) {
         if (text.matches("[0-9]+")) {
             try {
@@ -23,7 +26,7 @@ public final class GoNumbers {
         throw refused("ParseUint", text, "invalid syntax");
     }
 
-    /** An id in the path of those pages that have the other form for what they cannot read. */
+    /** Parses an id in the path, for endpoints that return errors as a JSON object with a code. */
     public static long codedId(String text) {
         try {
             return id(text);
@@ -32,7 +35,10 @@ public final class GoNumbers {
         }
     }
 
-    /** The same in a query, where the refusal also has its parts. */
+    /**
+     * Like {@link #codedId}, for a query parameter. The error also has the fields of Go's {@code
+     * NumError}.
+     */
     public static long codedQueryId(String text) {
         try {
             return id(text);
@@ -46,7 +52,9 @@ public final class GoNumbers {
     }
 
     /**
-     * @param function of strconv that PD uses
+     * Parses a signed 64-bit integer.
+     *
+     * @param function the strconv function that PD names in its error message
      */
     public static long whole(String text, String function) {
         if (text.matches("[+-]?[0-9]+")) {

@@ -9,7 +9,7 @@ import java.time.temporal.ChronoField;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** Times as Go prints them. */
+/** Formats times like Go's {@code Time.String}. */
 public final class GoTimes {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
@@ -22,20 +22,21 @@ public final class GoTimes {
     private final LongSupplier unixMillis;
     private final LongSupplier monotonicMillis;
 
-    /**
-     * @param monotonicMillis the clock by which scheduling counts
-     */
+    /** Creates a formatter. {@code monotonicMillis} must be the clock that scheduling uses. */
     public GoTimes(LongSupplier unixMillis, LongSupplier monotonicMillis) {
         this.unixMillis = unixMillis;
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** A reading of the monotonic clock as unix time, in milliseconds. */
+    /** Converts a monotonic clock reading to Unix milliseconds. */
     public long unix(long monotonic) {
         return unixMillis.getAsLong() - monotonicMillis.getAsLong() + monotonic;
     }
 
-    /** A reading of the monotonic clock, both as a time and as the reading: {@code m=+1.5}. */
+    /**
+     * Formats a monotonic clock reading as a UTC time followed by the reading, such as {@code
+     * m=+1.5}.
+     */
     public String text(long monotonic) {
         return TIME.format(Instant.ofEpochMilli(unix(monotonic)))
                 + " m=+"

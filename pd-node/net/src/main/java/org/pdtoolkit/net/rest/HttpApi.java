@@ -9,46 +9,47 @@ import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
 
 /**
- * Everything the client port answers over HTTP/1.1.
+ * The top-level handler for HTTP/1.1 requests on the client port.
  *
- * <p>In this order: the access rules, OPTIONS, the redirect of an unclean path; then a path below
- * {@code /v3} goes to the JSON gateway, any other to the pages, if it is below {@code /pd} perhaps
- * those of the PD leader.
+ * <p>It applies the access rules, handles OPTIONS, and redirects non-canonical paths, in that
+ * order. Paths under {@code /v3} then go to the JSON gateway and all others to the router. Requests
+ * under {@code /pd} may be forwarded to the PD leader.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class HttpApi implements HttpHandler {
     public static final String DASHBOARD = "/dashboard";
 
     private static final HttpReply NO_PD =
-            Replies.plain(
-                    501, "this node runs with --etcd-only: it has no Placement Driver services\n");
+            Replies.plain(501, "the PD API is not available: this node runs with --etcd-only\n");
 
     private static final String OLD_GATEWAY = "/v3beta/";
 
-    /** Decides which member answers a request for one of PD's pages. */
+    /** Decides whether a PD API request is handled locally or forwarded to another member. */
     public interface Dispatcher {
-        CompletionStage<HttpReply> answer(Router pages, HttpCall call, String path);
+        CompletionStage<HttpReply> answer(Router router, HttpCall call, String path);
     }
 
     private final AccessRules access;
-    private final Router pages = new Router();
+    private final Router router = new Router();
     private final HttpHandler gateway;
     private final Optional<? extends Dispatcher> pd;
 
     /**
-     * @param gateway answers below {@code /v3/}
-     * @param pd absent on a node without Placement Driver services
+     * Creates the handler and registers the endpoints.
+     *
+     * @param gateway handles paths under {@code /v3/}
+     * @param pd empty on a node that runs with {@code --etcd-only}
      */
     public HttpApi(
             AccessRules access,
-            List<? extends HttpEndpoints> pages,
+            List<? extends HttpEndpoints> endpoints,
             HttpHandler gateway,
             Optional<? extends Dispatcher> pd) {
         this.access = access;
         this.gateway = gateway;
         this.pd = pd;
-        pages.forEach(noun -> noun.addTo(this.pages));
+        endpoints.forEach(group -> group.addTo(router));
     }
 
     @Override
@@ -59,7 +60,7 @@ public final class HttpApi implements HttpHandler {
                 : dispatch(renamed(call)).thenApply(reply -> access.withFields(call, reply));
     }
 
-    /** etcd's gateway had another path in its first years, which old clients still use. */
+    /** Rewrites etcd's former gateway prefix {@code /v3beta/}, which old clients still use. */
     private static HttpCall renamed(HttpCall call) {
         return call.target().startsWith(OLD_GATEWAY)
                 ? call.withTarget("/v3/" + call.target().substring(OLD_GATEWAY.length()))
@@ -88,9 +89,9 @@ public final class HttpApi implements HttpHandler {
             return gateway.handle(call);
         }
         if (!path.startsWith("/pd/") && !path.startsWith(Router.RESOURCE_ROOT)) {
-            return pages.answer(call, path);
+            return router.answer(call, path);
         }
-        return pd.map(part -> part.answer(pages, call, path))
+        return pd.map(part -> part.answer(router, call, path))
                 .orElseGet(() -> CompletableFuture.completedFuture(NO_PD));
     }
 }

@@ -5,9 +5,11 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 
-/** Answers the requests of one route. */
+/** Handles the requests of one route. */
 public interface HttpEndpoint {
     /**
+     * Handles a request.
+     *
      * @param variables decoded values of the route's placeholders, in order
      */
     CompletionStage<HttpReply> answer(HttpCall call, List<String> variables);

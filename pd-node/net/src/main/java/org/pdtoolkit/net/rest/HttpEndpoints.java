@@ -1,7 +1,7 @@
 package org.pdtoolkit.net.rest;
 
-/** The HTTP pages of one noun: members, stores, regions. */
+/** The HTTP endpoints of one resource, such as members, stores or regions. */
 public interface HttpEndpoints {
-    /** Adds their routes, with full paths. */
+    /** Registers the endpoints under their full paths. */
     void addTo(Router router);
 }

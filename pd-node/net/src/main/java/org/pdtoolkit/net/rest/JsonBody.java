@@ -8,11 +8,14 @@ import java.util.Map;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.wire.JsonTree;
 
-/** What requests bring as JSON. All methods throw {@link BadBody} when it is something else. */
+/**
+ * Parses JSON request bodies. All methods throw {@link BadBody} for invalid JSON or an unexpected
+ * type.
+ */
 public final class JsonBody {
     private JsonBody() {}
 
-    /** Any value, in the form of {@link JsonTree}. */
+    /** Parses any JSON value into the representation of {@link JsonTree}. */
     public static Object value(HttpCall call) {
         byte[] body = call.body();
         try {
@@ -29,13 +32,15 @@ public final class JsonBody {
         }
     }
 
-    /** An object of any values. */
+    /** Parses a JSON object with values of any type. */
     public static Map<String, Object> object(HttpCall call) {
         return object(value(call), "Go value of type map[string]interface {}");
     }
 
     /**
-     * @param type how Go's decoder names what is expected
+     * Converts a parsed value to an object; null becomes an empty object.
+     *
+     * @param type the Go type that PD names in its error message
      */
     public static Map<String, Object> object(Object value, String type) {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -47,7 +52,7 @@ public final class JsonBody {
         return fields;
     }
 
-    /** An object of texts. */
+    /** Parses a JSON object with string values. */
     public static Map<String, String> texts(HttpCall call) {
         Map<String, String> texts = new LinkedHashMap<>();
         object(value(call), "Go value of type map[string]string")
@@ -61,9 +66,7 @@ public final class JsonBody {
         return texts;
     }
 
-    /**
-     * @param type see {@link #object(Object, String)}
-     */
+    /** Parses a JSON array. For {@code type}, see {@link #object(Object, String)}. */
     public static List<?> list(HttpCall call, String type) {
         Object value = value(call);
         if (value instanceof List<?> list) {

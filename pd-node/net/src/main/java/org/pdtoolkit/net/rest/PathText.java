@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Names in paths that clients encode twice, because PD decodes them twice. */
+/**
+ * Percent-decodes a path or a segment. Clients encode some names twice, because PD decodes them
+ * twice.
+ */
 public final class PathText {
     private PathText() {}
 

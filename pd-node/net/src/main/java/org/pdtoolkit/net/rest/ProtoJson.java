@@ -15,16 +15,16 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Protobuf messages as Go's {@code encoding/json} reads and writes them: the names are those of the
- * protocol, in any case when they are read, and numbers and enums are numbers.
+ * Converts protobuf messages to and from JSON like Go's {@code encoding/json}. Fields use their
+ * proto names, case-insensitive on input. Integers and enums are JSON numbers.
  */
 public final class ProtoJson {
     private ProtoJson() {}
 
     /**
-     * Reads the message that a request brings; fields that it does not have are passed over.
+     * Parses the request body into a message, ignoring unknown fields.
      *
-     * @throws BadBody it brings something else
+     * @throws BadBody if the body does not match the message type
      */
     public static void read(HttpCall call, Message.Builder into) {
         Map<String, Object> fields =
@@ -66,7 +66,7 @@ public final class ProtoJson {
         return named;
     }
 
-    /** What is unset or zero is left out. */
+    /** Writes a message, omitting unset and zero fields. */
     public static void write(JsonGenerator json, Message message) throws IOException {
         json.writeStartObject();
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.net.port.HttpCall;
 
-/** The parameters behind the question mark of a request. One that cannot be decoded is left out. */
+/** Reads query parameters. A parameter that cannot be decoded is ignored. */
 public final class Query {
     private Query() {}
 
@@ -14,17 +14,20 @@ public final class Query {
         return !values(call, name).isEmpty();
     }
 
-    /** The first value of a parameter; empty when there is none. */
+    /** Returns the first value of a parameter, or an empty string if it is absent. */
     public static String first(HttpCall call, String name) {
         List<String> values = values(call, name);
         return values.isEmpty() ? "" : values.get(0);
     }
 
-    /** The values of a parameter in order; empty for one that stands without a value. */
+    /**
+     * Returns the values of a parameter in order. A parameter without a value yields an empty
+     * string.
+     */
     public static List<String> values(HttpCall call, String name) {
         List<String> values = new ArrayList<>(1);
         for (String pair : call.rawQuery().split("&")) {
-            // Where some put a semicolon for the "&", Go's servers read neither part.
+            // Like Go's net/url, ignore a pair that contains a semicolon.
             if (pair.indexOf(';') >= 0) {
                 continue;
             }

@@ -7,11 +7,11 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Keys in paths and queries: percent-encoded bytes that need not be text. */
+/** Decodes keys in paths and queries: percent-encoded bytes that need not be valid UTF-8. */
 public final class RawQuery {
     private RawQuery() {}
 
-    /** The first value of a parameter; empty when there is none. */
+    /** Returns the first value of a parameter, or empty bytes if it is absent. */
     public static Bytes first(HttpCall call, String name) {
         for (String pair : call.rawQuery().split("&")) {
             int equals = pair.indexOf('=');
@@ -22,7 +22,7 @@ public final class RawQuery {
         return Bytes.EMPTY;
     }
 
-    /** A plus sign stands for a blank. */
+    /** Percent-decodes a string. A plus sign decodes to a space. */
     public static Bytes bytes(String encoded) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
         for (int i = 0; i < encoded.length(); i++) {

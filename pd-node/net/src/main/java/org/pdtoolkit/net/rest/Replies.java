@@ -4,14 +4,14 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 
-/** The forms in which PD answers. */
+/** Builds HTTP responses in PD's formats. */
 public final class Replies {
 
     public static final String JSON = "application/json; charset=UTF-8";
     public static final String JSON_V2 = "application/json; charset=utf-8";
     public static final String TEXT = "text/plain; charset=utf-8";
 
-    /** An object without fields. */
+    /** An empty JSON object. */
     public static final GoJson.Content NO_DATA =
             json -> {
                 json.writeStartObject();
@@ -24,23 +24,26 @@ public final class Replies {
         return HttpReply.of(200, JSON, GoJson.indented(content));
     }
 
-    /** A message: a JSON string and a newline. */
+    /** Returns a response whose body is a JSON string and a newline. */
     public static HttpReply message(int status, String text) {
         return HttpReply.of(status, JSON, GoJson.indented(json -> json.writeString(text)));
     }
 
-    /** The few answers of PD's pages that are plain text. */
+    /** Returns a plain-text 200 response, which a few PD endpoints use. */
     public static HttpReply text(String text) {
         return HttpReply.of(200, "text/plain; charset=UTF-8", text);
     }
 
-    /** Any value in the form of {@link org.pdtoolkit.wire.JsonTree}. */
+    /**
+     * Returns a JSON response for a value in the representation of {@link
+     * org.pdtoolkit.wire.JsonTree}.
+     */
     public static HttpReply tree(int status, Object value) {
         return HttpReply.of(status, JSON, GoJson.indented(json -> GoJson.value(json, value)));
     }
 
     /**
-     * A refusal with a class of its own.
+     * Returns an error response with the fields {@code code}, {@code msg} and {@code data}.
      *
      * @param code {@code input} or {@code internal}
      */
@@ -60,12 +63,15 @@ public final class Replies {
                 .with("TiDB-Error-Code", code);
     }
 
-    /** A refusal by a page. */
+    /** Returns an endpoint's error response for a catalogue entry. */
     public static HttpReply refusal(ErrorRow row, Object... arguments) {
         return message(row.httpStatus(), row.namedText(arguments));
     }
 
-    /** A refusal before a page was reached: plain text, or a JSON string in the second API. */
+    /**
+     * Returns an error raised before the request reached an endpoint: plain text, or a JSON string
+     * in the v2 API.
+     */
     public static HttpReply early(boolean v2, ErrorCatalogue row) {
         return v2
                 ? HttpReply.of(row.httpStatus(), JSON_V2, GoJson.compact(row.namedText()))
@@ -80,7 +86,9 @@ public final class Replies {
         return plain(404, "404 page not found\n");
     }
 
-    /** The second API has a form of its own, as has that of resource groups. */
+    /**
+     * Returns the 404 response for a path. The v2 and resource manager APIs use a different format.
+     */
     static HttpReply notFound(String path) {
         return path.startsWith(Router.V2_ROOT) || path.startsWith(Router.RESOURCE_ROOT)
                 ? HttpReply.of(404, "text/plain", "404 page not found")

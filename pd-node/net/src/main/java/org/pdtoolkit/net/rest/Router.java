@@ -11,14 +11,15 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Finds the page of a request: an exact path, or one with placeholders for whole segments.
+ * Routes a request to its endpoint, by exact path or by a template with placeholders for whole
+ * segments.
  *
- * <p>As in PD a trailing slash makes another path, an unknown path is 404, and a known one with
- * another method (HEAD included) is 405 with nothing else, but 404 in the second API. Which pages
- * there are, say the {@link HttpEndpoints}.
+ * <p>As in PD, a trailing slash is significant and an unknown path returns 404. A known path with
+ * another method, including HEAD, returns an empty 405, or 404 in the v2 API. Implementations of
+ * {@link HttpEndpoints} register the routes.
  */
 public final class Router {
-    /** Method of a route that takes every method. */
+    /** The method of a route that accepts every HTTP method. */
     public static final String ANY = "*";
 
     /** Prefix of PD's v2 API, which has its own rules for 404 and trailing slashes. */
@@ -27,26 +28,30 @@ public final class Router {
     /** Prefix of the resource manager's API, which is routed like the v2 API. */
     public static final String RESOURCE_ROOT = "/resource-manager/";
 
-    /** Begins a placeholder that keeps the segment as it was sent: slashes may be encoded in it. */
+    /**
+     * Starts a placeholder whose segment is not decoded, because it may contain encoded slashes.
+     */
     private static final String AS_SENT = "{%";
 
-    private record Route(String method, List<String> segments, HttpEndpoint page) {
+    private record Route(String method, List<String> segments, HttpEndpoint endpoint) {
         boolean asSent() {
             return segments.get(segments.size() - 1).startsWith(AS_SENT);
         }
     }
 
-    /** Stands before all pages, and may answer in their place. */
+    /** A filter that runs before every endpoint and may respond instead of it. */
     public interface Gate {
         /**
-         * @param route path of the page, with its placeholders
-         * @param page answers if it is asked
+         * Filters one request.
+         *
+         * @param route the endpoint's path template
+         * @param endpoint invokes the endpoint
          */
         CompletionStage<HttpReply> answer(
-                HttpCall call, String route, Supplier<CompletionStage<HttpReply>> page);
+                HttpCall call, String route, Supplier<CompletionStage<HttpReply>> endpoint);
     }
 
-    private static final Gate OPEN = (call, route, page) -> page.get();
+    private static final Gate OPEN = (call, route, endpoint) -> endpoint.get();
 
     private final List<Route> routes = new ArrayList<>();
     private Gate gate = OPEN;
@@ -54,11 +59,11 @@ public final class Router {
     /**
      * Adds a route.
      *
-     * @param template segments divided by slashes; {@code {…}} stands for any one segment, and
-     *     {@code {%…}} at the end for one that the page itself decodes
+     * @param template segments separated by slashes; {@code {…}} matches any one segment, and a
+     *     final {@code {%…}} matches a segment that the endpoint decodes itself
      */
-    public Router add(String method, String template, HttpEndpoint page) {
-        routes.add(new Route(method, List.of(template.split("/", -1)), page));
+    public Router add(String method, String template, HttpEndpoint endpoint) {
+        routes.add(new Route(method, List.of(template.split("/", -1)), endpoint));
         return this;
     }
 
@@ -68,20 +73,22 @@ public final class Router {
     }
 
     /**
-     * @param path as it was sent; all but a few pages are looked up by what it is decoded to
+     * Passes a request through the filter to its endpoint.
+     *
+     * @param path the path as sent; most routes are matched against its decoded form
      */
     public CompletionStage<HttpReply> answer(HttpCall call, String path) {
         return answer(call, path, gate);
     }
 
-    /** Gets a page for the node's own use while it answers {@code cause}; the gate is not asked. */
+    /** Runs an internal GET request on behalf of {@code cause}, bypassing the filter. */
     public CompletionStage<HttpReply> read(HttpCall cause, String target) {
         HttpCall call =
                 new HttpCall("GET", target, List.of(), new byte[0], cause.client(), cause.gone());
         return answer(call, call.rawPath(), OPEN);
     }
 
-    /** Method and path of every route, with a blank between them. */
+    /** Returns every route as "METHOD path". */
     public List<String> routes() {
         return routes.stream()
                 .map(route -> route.method() + " " + String.join("/", route.segments()))
@@ -107,7 +114,7 @@ public final class Router {
                 return through.answer(
                         call,
                         String.join("/", route.segments()),
-                        () -> route.page().answer(call, variables.get()));
+                        () -> route.endpoint().answer(call, variables.get()));
             }
             known = true;
         }
@@ -121,7 +128,10 @@ public final class Router {
         return route.method().equals(ANY) || route.method().equals(call.method());
     }
 
-    /** The second API knows its paths with another end, too: it sends clients to the right one. */
+    /**
+     * Returns a redirect if the path matches with its trailing slash added or removed. Applies only
+     * to the v2 and resource manager APIs.
+     */
     private Optional<HttpReply> elsewhere(HttpCall call, String path, List<String> segments) {
         if (!path.startsWith(Router.V2_ROOT) && !path.startsWith(Router.RESOURCE_ROOT)) {
             return Optional.empty();

@@ -1,5 +1,5 @@
 /**
- * Tools for HTTP pages: the router, JSON as Go reads and writes it, queries, bodies and replies. It
- * has no page of its own. Start with {@link org.pdtoolkit.server.rest.HttpApi}.
+ * Support for HTTP endpoints: routing, Go-compatible JSON, request parsing and response formats.
+ * The package defines no endpoints itself. Start with {@link org.pdtoolkit.net.rest.HttpApi}.
  */
 package org.pdtoolkit.net.rest;

@@ -12,10 +12,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Java's checks of the other side's certificate, and what {@link TlsRules} demand of it.
+ * A trust manager that adds the checks of {@link TlsRules} to the JDK's certificate validation.
  *
- * <p>Servers may have names with an underscore, as containers do and Go's clients accept: Java
- * takes no certificate for such a name, whatever it says.
+ * <p>It also accepts server names with an underscore, which containers use and Go clients accept.
+ * The JDK rejects every certificate for such a name.
  */
 final class CheckedTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager java;
@@ -29,7 +29,9 @@ final class CheckedTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * @param revoked serial numbers that clients may show no more
+     * Wraps the JDK's trust managers.
+     *
+     * @param revoked serial numbers of revoked client certificates
      */
     static TrustManager[] of(TrustManager[] managers, TlsRules rules, Set<BigInteger> revoked) {
         return Arrays.stream(managers)
@@ -41,12 +43,18 @@ final class CheckedTrust extends X509ExtendedTrustManager {
                 .toArray(TrustManager[]::new);
     }
 
-    /** As etcd, which asks both sides of a connection between members for one of the names. */
+    /**
+     * Checks the allowed common names and hosts. As in etcd, both ends of a peer connection do
+     * this.
+     */
     private void requireAllowed(X509Certificate leaf) throws CertificateException {
         String name = rules.names().isEmpty() ? "" : CommonName.of(leaf);
         if (!rules.names().isEmpty() && !rules.names().contains(name)) {
             throw new CertificateException(
-                    "the common name " + name + " is none of those allowed: " + rules.names());
+                    "certificate common name \""
+                            + name
+                            + "\" is not allowed; expected one of "
+                            + rules.names());
         }
         if (!rules.hosts().isEmpty()) {
             for (String host : rules.hosts()) {
@@ -55,11 +63,17 @@ final class CheckedTrust extends X509ExtendedTrustManager {
                 }
             }
             throw new CertificateException(
-                    "the certificate is not for " + rules.hosts() + " but " + HostNames.all(leaf));
+                    "the certificate is not for "
+                            + rules.hosts()
+                            + "; its subject alternative names are "
+                            + HostNames.all(leaf));
         }
     }
 
-    /** etcd looks at the numbers alone, of the whole chain, and only where clients come in. */
+    /**
+     * Validates a client's chain. As in etcd, revocation applies only to clients and compares only
+     * serial numbers, for the whole chain.
+     */
     private void requireClient(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate one : chain) {
             if (revoked.contains(one.getSerialNumber())) {
@@ -106,7 +120,10 @@ final class CheckedTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         if (!HostNames.include(certificate, host)) {
             throw new CertificateException(
-                    "the certificate is not for " + host + " but " + HostNames.all(certificate));
+                    "the certificate is not for "
+                            + host
+                            + "; its subject alternative names are "
+                            + HostNames.all(certificate));
         }
     }
 

@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** Cipher suites by the names that etcd's users write, which are Go's. */
+/** Maps the Go cipher suite names in etcd's configuration to the JVM's names. */
 public final class CipherSuites {
-    /** Suites of TLS 1.3 name no key exchange. */
+    /** Matches TLS 1.3 suites, whose names have no key exchange part. */
     private static final Pattern OF_TLS_1_3 = Pattern.compile("TLS_(AES|CHACHA20)_.*");
 
-    /** What Go knows; a JVM may leave out some of them as too weak. */
+    /** Matches the suites that Go supports. A JVM may disable some of them as too weak. */
     private static final Pattern KNOWN =
             Pattern.compile(
                     "TLS_(RSA|ECDHE_RSA|ECDHE_ECDSA)_WITH"
@@ -26,12 +26,12 @@ public final class CipherSuites {
 
     private CipherSuites() {}
 
-    /** Whether Go has a suite of that name, so that etcd takes it. */
+    /** Returns whether Go, and therefore etcd, accepts this suite name. */
     public static boolean isKnown(String name) {
         return KNOWN.matcher(name).matches();
     }
 
-    /** Those of the names that this JVM can use with TLS 1.2, as it spells them. */
+    /** Returns the JVM's names for those suites that it supports with TLS 1.2. */
     public static List<String> usable(List<String> names) {
         List<String> supported = names.isEmpty() ? List.of() : supported();
         return names.stream()
@@ -52,12 +52,12 @@ public final class CipherSuites {
     private static List<String> supported() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            // Without trust managers of its own it would read the machine's authorities.
+            // An empty array keeps the JDK from loading the system trust store.
             context.init(null, new TrustManager[0], null);
             return new ArrayList<>(
                     Arrays.asList(context.getSupportedSSLParameters().getCipherSuites()));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JVM speaks TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 }

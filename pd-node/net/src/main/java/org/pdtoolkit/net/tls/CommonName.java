@@ -9,11 +9,11 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** What a certificate calls its owner. */
+/** Reads the common name (CN) of a certificate. */
 public final class CommonName {
     private CommonName() {}
 
-    /** The common name in the subject; empty if there is none. */
+    /** Returns the subject's common name, or an empty string if it has none. */
     public static String of(X509Certificate certificate) {
         try {
             String subject = certificate.getSubjectX500Principal().getName();
@@ -38,12 +38,12 @@ public final class CommonName {
                     .map(CommonName::of)
                     .filter(name -> !name.isEmpty());
         } catch (TlsFileException e) {
-            // Reported where the file is loaded for TLS.
+            // The error is reported when the file is loaded for TLS.
             return Optional.empty();
         }
     }
 
-    /** That of the other side of a connection; empty if it showed no certificate. */
+    /** Returns the common name of the peer's certificate, or an empty string if it sent none. */
     public static String ofPeer(SSLSession session) {
         try {
             return of((X509Certificate) session.getPeerCertificates()[0]);

@@ -11,27 +11,27 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Files that are read once for each change. A look at them costs a few system calls, however large
- * they are.
+ * Detects changes to a set of files and reads them once per change. A check costs a few system
+ * calls, regardless of file size.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 final class FollowedFiles {
-    /** Files that changed less than this ago may be half of what is being copied. */
+    /** A file modified more recently than this may still be partially written. */
     private static final long SETTLED_MILLIS = 1_000;
 
     /**
-     * Tells one content of a file from the next.
+     * Identifies a version of a file.
      *
-     * @param id of the file behind the name: renewals often put a new file or link in its place
-     * @param changed time of the last change of any kind: a copy may keep that of its original
+     * @param id the file key (inode), because renewals often replace the file or a symlink
+     * @param changed the ctime, because a copy may preserve the original's modification time
      */
     private record Version(Object id, FileTime changed, long size) {}
 
     private final List<Path> files;
     private final Function<Path, byte[]> reader;
 
-    /** Of what was read last; empty if that was too young to be relied on. */
+    /** Versions of the last read; empty if the files were too recently modified to be trusted. */
     private List<Version> read = List.of();
 
     FollowedFiles(List<Path> files, Function<Path, byte[]> reader) {
@@ -40,26 +40,28 @@ final class FollowedFiles {
     }
 
     /**
-     * The contents now, whatever their age.
+     * Reads the files, even if they were just modified.
      *
-     * @throws TlsFileException one cannot be read
+     * @throws TlsFileException if a file cannot be read
      */
     List<byte[]> contents() {
         return read(versions());
     }
 
     /**
-     * The contents, if a file has changed since they were read and no process writes to it any
-     * more.
+     * Returns the contents if a file has changed since the last read and none was modified in the
+     * last second.
      *
-     * @throws TlsFileException one cannot be read
+     * @throws TlsFileException if a file cannot be read
      */
     Optional<List<byte[]>> changed() {
         List<Version> now = versions();
         return now.equals(read) || !isSettled(now) ? Optional.empty() : Optional.of(read(now));
     }
 
-    /** Versions are older than the contents, so that a change in between is not missed. */
+    /**
+     * Reads the files. The versions must be taken first, so that a concurrent change is not missed.
+     */
     private List<byte[]> read(List<Version> versions) {
         List<byte[]> contents = files.stream().map(reader).toList();
         read = isSettled(versions) ? versions : List.of();

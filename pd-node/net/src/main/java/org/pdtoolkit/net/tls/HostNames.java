@@ -8,14 +8,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** The names and addresses that a certificate was issued for; its common name is none of them. */
+/** Matches hosts against a certificate's subject alternative names. The common name is ignored. */
 final class HostNames {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
     private HostNames() {}
 
-    /** Whether {@code host} is one of them, a star standing for one word at the beginning. */
+    /**
+     * Returns whether the certificate is valid for {@code host}. A leading wildcard matches one
+     * label.
+     */
     static boolean include(X509Certificate certificate, String host)
             throws CertificateParsingException {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);

@@ -13,7 +13,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** One certificate chain with its key, shown to everybody who asks. */
+/** A key manager that presents one certificate chain to every peer. */
 final class Identity extends X509ExtendedKeyManager {
     private static final String ALIAS = "node";
     private static final byte[] SAMPLE = {1, 2, 3};
@@ -27,7 +27,9 @@ final class Identity extends X509ExtendedKeyManager {
     }
 
     /**
-     * @throws TlsFileException a file is unusable, or the key does not belong to the certificate
+     * Loads a certificate chain and its private key.
+     *
+     * @throws TlsFileException if a file is invalid or the key does not match the certificate
      */
     static Identity of(PemFile certificates, PemFile keys) {
         List<X509Certificate> chain = certificates.certificates();
@@ -36,7 +38,7 @@ final class Identity extends X509ExtendedKeyManager {
             throw new TlsFileException(
                     "private key does not match public key: the key in "
                             + keys.name()
-                            + " is not that of the first certificate in "
+                            + " does not belong to the first certificate in "
                             + certificates.name());
         }
         return new Identity(chain.toArray(X509Certificate[]::new), key);

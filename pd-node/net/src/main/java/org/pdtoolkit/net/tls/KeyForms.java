@@ -15,13 +15,13 @@ import java.util.List;
 import org.pdtoolkit.net.tls.PemFile.Block;
 
 /**
- * Keys in the forms that openssl has written over the years. Java reads PKCS #8 only, so the older
- * forms are put into it.
+ * Parses the key formats that OpenSSL writes. The JDK reads only PKCS #8, so PKCS #1 and SEC 1 keys
+ * are wrapped in it first.
  */
 final class KeyForms {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "DSA");
 
-    /** Version 0, then the algorithm rsaEncryption without parameters. */
+    /** The PKCS #8 header for RSA: version 0 and the algorithm rsaEncryption without parameters. */
     private static final byte[] RSA_HEAD =
             HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
 
@@ -32,7 +32,7 @@ final class KeyForms {
     private static final int OCTETS = 0x04;
     private static final int OBJECT_ID = 0x06;
 
-    /** Of a SEC 1 key: which curve it is on. */
+    /** DER tag of the curve parameters in a SEC 1 key. */
     private static final int CURVE = 0xA0;
 
     private KeyForms() {}
@@ -44,8 +44,8 @@ final class KeyForms {
                     || block.type().equals("ENCRYPTED PRIVATE KEY")) {
                 throw new TlsFileException(
                         file.name()
-                                + " holds an encrypted key, and nobody could type the password:"
-                                + " 'openssl pkey -in FILE -out PLAIN' decrypts it");
+                                + " contains an encrypted key, which is not supported; decrypt"
+                                + " it with 'openssl pkey -in FILE -out PLAIN'");
             }
             try {
                 switch (block.type()) {
@@ -60,16 +60,18 @@ final class KeyForms {
                         return fromPkcs8(wrapEc(block.der(), curve));
                     }
                     default -> {
-                        // A certificate beside the key, or what else a file may hold.
+                        // Skip certificates and other blocks.
                     }
                 }
             } catch (GeneralSecurityException | BufferUnderflowException e) {
                 throw new TlsFileException(
-                        file.name() + " holds a key that cannot be read: " + e.getMessage(), e);
+                        file.name() + " contains an invalid private key: " + e.getMessage(), e);
             }
         }
         throw new TlsFileException(
-                file.name() + " holds no private key: a PEM file has a line BEGIN PRIVATE KEY");
+                file.name()
+                        + " contains no private key; expected a PEM block that starts with"
+                        + " BEGIN PRIVATE KEY");
     }
 
     static PublicKey publicKey(PemFile file) {
@@ -80,34 +82,39 @@ final class KeyForms {
                         return KeyFactory.getInstance(algorithm)
                                 .generatePublic(new X509EncodedKeySpec(block.der()));
                     } catch (GeneralSecurityException e) {
-                        // Each algorithm knows only its own keys; the next one may.
+                        // The key is of another type; try the next algorithm.
                         continue;
                     }
                 }
-                throw new TlsFileException(file.name() + " holds a key that cannot be read");
+                throw new TlsFileException(
+                        file.name() + " contains an invalid or unsupported public key");
             }
         }
         if (file.blocks().stream().noneMatch(block -> block.type().contains("CERTIFICATE"))) {
-            throw new TlsFileException(file.name() + " holds no public key");
+            throw new TlsFileException(file.name() + " contains no public key or certificate");
         }
         return file.certificates().get(0).getPublicKey();
     }
 
     private static PrivateKey fromPkcs8(byte[] der) throws GeneralSecurityException {
-        GeneralSecurityException reason = new InvalidKeySpecException("no known algorithm");
+        GeneralSecurityException reason =
+                new InvalidKeySpecException("not an RSA, EC, EdDSA or DSA key");
         for (String algorithm : ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (InvalidKeySpecException e) {
-                // Each algorithm knows only its own keys; the next one may.
+                // The key is of another type; try the next algorithm.
                 reason.addSuppressed(e);
             }
         }
         throw reason;
     }
 
-    /** The curve stands in the key itself, or in a block of its own in front of it. */
+    /**
+     * Wraps a SEC 1 key in PKCS #8. The curve comes from the key or from a preceding EC PARAMETERS
+     * block.
+     */
     private static byte[] wrapEc(byte[] key, byte[] parameters) throws GeneralSecurityException {
         byte[] curve = parameters;
         ByteBuffer content = content(ByteBuffer.wrap(key), SEQUENCE);
@@ -120,15 +127,15 @@ final class KeyForms {
             }
         }
         if (curve == null || curve.length == 0 || curve[0] != OBJECT_ID) {
-            throw new InvalidKeySpecException("its curve has no name");
+            throw new InvalidKeySpecException("the EC key does not use a named curve");
         }
         return der(SEQUENCE, VERSION_0, der(SEQUENCE, EC_PUBLIC_KEY, curve), der(OCTETS, key));
     }
 
-    /** What the next value of {@code in} holds; {@code in} goes on behind it. */
+    /** Returns the contents of the next DER value and advances {@code in} past it. */
     private static ByteBuffer content(ByteBuffer in, int tag) throws GeneralSecurityException {
         if ((in.get() & 0xFF) != tag) {
-            throw new InvalidKeySpecException("not the form that its first line promises");
+            throw new InvalidKeySpecException("the data does not match the type in its BEGIN line");
         }
         int length = in.get() & 0xFF;
         if (length >= 0x80) {
@@ -139,7 +146,7 @@ final class KeyForms {
             }
         }
         if (length < 0 || length > in.remaining()) {
-            throw new InvalidKeySpecException("it is cut off");
+            throw new InvalidKeySpecException("the data is truncated");
         }
         ByteBuffer content = in.slice(in.position(), length);
         in.position(in.position() + length);

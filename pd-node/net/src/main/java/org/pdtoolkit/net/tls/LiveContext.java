@@ -18,12 +18,12 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * A context for a caller that keeps one for ever: each handshake goes to the one that counts then.
- * Calls that it makes check that the certificate is for the host that is called.
+ * An {@link SSLContext} that delegates each handshake to the current context, so that long-lived
+ * users pick up renewed certificates. Outgoing connections verify the server's host name.
  */
 final class LiveContext extends SSLContext {
     /**
-     * @param calls whether this node calls others with it
+     * Creates a delegating context. {@code calls} is true if it is used for outgoing connections.
      */
     LiveContext(Supplier<SSLContext> current, boolean calls, TlsRules rules) {
         super(
@@ -46,7 +46,8 @@ final class LiveContext extends SSLContext {
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
                 throws KeyManagementException {
-            throw new KeyManagementException("made of files that are read again");
+            throw new KeyManagementException(
+                    "this context is loaded from files and cannot be initialized again");
         }
 
         @Override

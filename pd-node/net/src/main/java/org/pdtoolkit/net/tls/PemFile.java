@@ -19,27 +19,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a PEM file holds, as openssl, cfssl, TiUP and editors write it: other text and other blocks
- * around what is looked for do not matter.
+ * A parsed PEM file, as written by OpenSSL, cfssl, TiUP or an editor. Surrounding text and
+ * unrelated blocks are ignored.
  *
- * @param name for messages
- * @param blocks in the order of the file
+ * @param name the file name, for error messages
+ * @param blocks the blocks in file order
  */
 public record PemFile(String name, List<Block> blocks) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*+(?:-[^-]++)*+)-----END \\1-----");
 
-    /** Lines such as {@code Proc-Type: 4,ENCRYPTED} in front of the content. */
+    /** Matches header lines such as {@code Proc-Type: 4,ENCRYPTED}. */
     private static final Pattern HEADERS = Pattern.compile("(?m)^[A-Za-z-]+:.*$");
 
     /**
-     * @param type what stands after BEGIN
-     * @param headers the lines in front of the content, mostly none
+     * A PEM block.
+     *
+     * @param type the label after BEGIN
+     * @param headers the header lines before the data, usually empty
      */
     record Block(String type, String headers, byte[] der) {}
 
     /**
-     * @throws TlsFileException it cannot be read
+     * Reads and parses a file.
+     *
+     * @throws TlsFileException if the file cannot be read
      */
     public static PemFile read(Path file) {
         return of(file.toString(), bytes(file));
@@ -67,14 +71,14 @@ public record PemFile(String name, List<Block> blocks) {
             try {
                 der = Base64.getMimeDecoder().decode(headers.replaceAll(""));
             } catch (IllegalArgumentException e) {
-                throw new TlsFileException(name + " is damaged: " + e.getMessage(), e);
+                throw new TlsFileException(name + " contains invalid base64: " + e.getMessage(), e);
             }
             blocks.add(new Block(found.group(1), lines.toString(), der));
         }
         return new PemFile(name, blocks);
     }
 
-    /** Windows saves text in two bytes a letter; all that counts here is ASCII. */
+    /** Decodes the file. Windows editors may save it as UTF-16; otherwise only ASCII matters. */
     private static String text(byte[] content) {
         Charset charset = StandardCharsets.ISO_8859_1;
         if (content.length > 1 && (content[0] & 0xFF) == 0xFF && (content[1] & 0xFF) == 0xFE) {
@@ -88,9 +92,9 @@ public record PemFile(String name, List<Block> blocks) {
     }
 
     /**
-     * All certificates, at least one.
+     * Returns all certificates in the file.
      *
-     * @throws TlsFileException there is none, or one is damaged
+     * @throws TlsFileException if there is none or one is invalid
      */
     public List<X509Certificate> certificates() {
         List<X509Certificate> certificates = new ArrayList<>();
@@ -105,28 +109,31 @@ public record PemFile(String name, List<Block> blocks) {
                 }
             }
         } catch (GeneralSecurityException e) {
-            throw new TlsFileException(name + " holds a damaged certificate: " + e.getMessage(), e);
+            throw new TlsFileException(
+                    name + " contains an invalid certificate: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
             throw new TlsFileException(
-                    name + " holds no certificate: a PEM file has a line BEGIN CERTIFICATE");
+                    name
+                            + " contains no certificate; expected a PEM block that starts with"
+                            + " BEGIN CERTIFICATE");
         }
         return certificates;
     }
 
     /**
-     * The first private key.
+     * Returns the first private key.
      *
-     * @throws TlsFileException there is none, it is encrypted, or of a kind that is unknown here
+     * @throws TlsFileException if there is none, or it is encrypted or of an unsupported type
      */
     public PrivateKey privateKey() {
         return KeyForms.privateKey(this);
     }
 
     /**
-     * The first public key, or that of the first certificate.
+     * Returns the first public key, or else the key of the first certificate.
      *
-     * @throws TlsFileException there is none, or one is damaged
+     * @throws TlsFileException if there is none or it is invalid
      */
     public PublicKey publicKey() {
         return KeyForms.publicKey(this);

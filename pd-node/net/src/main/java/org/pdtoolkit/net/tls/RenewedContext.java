@@ -26,30 +26,34 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The context that the files give now. They are looked at before a handshake, at most once a
- * second, so that a renewed certificate needs no restart.
+ * Holds an SSL context and reloads it when its files change, so that a renewed certificate needs no
+ * restart. The files are checked before a handshake, at most once a second.
  *
- * <p>New files make a new context, because a session that the old one remembers would be taken up
- * again without anybody's certificate. While they are being written, and when they do not fit
- * together, the old ones stay in use. Connections that are open stay open.
+ * <p>A reload creates a new context, because the old one would resume cached sessions without
+ * checking certificates. The old context stays in use while the files are being written or do not
+ * match. Open connections are not affected.
  *
- * <p>Thread: any; one of them reads the files now and then, the others go on meanwhile.
+ * <p>Thread-safe. One thread reloads the files while the others continue with the old context.
  */
 final class RenewedContext {
     private static final Logger LOG = LogManager.getLogger(RenewedContext.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Those in use, so that every port and connection of the same files follows them together. */
+    /**
+     * The live instances, so that all ports and connections that use the same files reload
+     * together.
+     */
     private static final Map<Sources, WeakReference<RenewedContext>> IN_USE =
             new ConcurrentHashMap<>();
 
     /**
-     * What a context is made of.
+     * The files and rules from which a context is built.
      *
-     * @param certificate present if and only if key is; without them this side shows none
-     * @param authority without it the machine's authorities are trusted
-     * @param rules which must name no common names or hosts if there is no authority
-     * @param trustsAnybody for tests only
+     * @param certificate present if and only if {@code key} is; without them no certificate is
+     *     presented
+     * @param authority the CA certificates; if empty, the system trust store is used
+     * @param rules must not restrict common names or hosts if there is no CA file
+     * @param trustsAnybody disables certificate verification; for tests only
      */
     record Sources(
             Optional<Path> certificate,
@@ -73,7 +77,9 @@ final class RenewedContext {
     private volatile SSLContext context;
 
     /**
-     * @throws TlsFileException a file is unusable
+     * Loads the files.
+     *
+     * @throws TlsFileException if a file is invalid
      */
     RenewedContext(Sources sources, Function<Path, byte[]> reader) {
         this.sources = sources;
@@ -84,9 +90,9 @@ final class RenewedContext {
     }
 
     /**
-     * The one that follows these files; a new one if there is none in use.
+     * Returns the shared instance for these files, creating it if necessary.
      *
-     * @throws TlsFileException there is none, and a file is unusable
+     * @throws TlsFileException if a new instance is needed and a file is invalid
      */
     static RenewedContext of(Sources sources) {
         RenewedContext[] found = new RenewedContext[1];
@@ -122,13 +128,15 @@ final class RenewedContext {
             if (!Arrays.deepEquals(now.toArray(), contents.toArray())) {
                 contents = now;
                 context = build(now);
-                LOG.info("certificates renewed: files={}", sources.files());
+                LOG.info("TLS certificates reloaded: files={}", sources.files());
             }
             complaint = "";
         } catch (TlsFileException e) {
             if (!complaint.equals(e.getMessage())) {
                 complaint = e.getMessage();
-                LOG.warn("renewed certificates cannot be used, the old ones stay: {}", complaint);
+                LOG.warn(
+                        "cannot reload the TLS certificates; still using the previous ones: {}",
+                        complaint);
             }
         }
     }
@@ -176,7 +184,7 @@ final class RenewedContext {
         try {
             store.load(null, null);
         } catch (IOException e) {
-            throw new IllegalStateException("an empty store needs no disk", e);
+            throw new IllegalStateException("cannot create an empty key store", e);
         }
         int count = 0;
         for (X509Certificate one : authorities.certificates()) {

@@ -13,14 +13,14 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Certificate revocation lists, PEM or DER, as {@code openssl ca -gencrl} writes them. */
+/** Parses certificate revocation lists in PEM or DER, as written by {@code openssl ca -gencrl}. */
 final class Revocations {
     private Revocations() {}
 
     /**
-     * Serial numbers of the certificates in all lists of a file.
+     * Returns the revoked serial numbers from all lists in a file.
      *
-     * @throws TlsFileException it holds no list, or a damaged one
+     * @throws TlsFileException if the file contains no list or an invalid one
      */
     static Set<BigInteger> in(Path file, byte[] content) {
         Set<BigInteger> numbers = new HashSet<>();
@@ -30,7 +30,9 @@ final class Revocations {
                             .generateCRLs(new ByteArrayInputStream(content));
             if (lists.isEmpty()) {
                 throw new TlsFileException(
-                        file + " holds no revocation list: a PEM file has a line BEGIN X509 CRL");
+                        file
+                                + " contains no revocation list; expected a PEM block that"
+                                + " starts with BEGIN X509 CRL");
             }
             for (CRL list : lists) {
                 Optional.ofNullable(((X509CRL) list).getRevokedCertificates()).stream()
@@ -40,7 +42,7 @@ final class Revocations {
             }
         } catch (GeneralSecurityException e) {
             throw new TlsFileException(
-                    file + " holds a damaged revocation list: " + e.getMessage(), e);
+                    file + " contains an invalid revocation list: " + e.getMessage(), e);
         }
         return numbers;
     }

@@ -18,15 +18,15 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Every TLS context of this node. All follow their files: a renewed certificate counts for the next
- * handshake.
+ * Creates all TLS contexts of the node. Each context reloads its files, so a renewed certificate
+ * applies to later handshakes without a restart.
  *
- * <p>Each method throws {@link TlsFileException} when a file is unusable. Thread: any; reads files.
+ * <p>The methods read files and throw {@link TlsFileException} if one is invalid. Thread-safe.
  */
 public final class TlsContexts {
     private TlsContexts() {}
 
-    /** Finds what the others would throw, without a port or a call. */
+    /** Validates the files without opening a port or a connection. */
     public static void check(TlsFiles files) {
         naming(files, () -> new RenewedContext(sources(files), PemFile::bytes));
     }
@@ -41,20 +41,20 @@ public final class TlsContexts {
     }
 
     /**
-     * Of the client port.
+     * Returns the server context for the client port.
      *
-     * @param protocols that it offers, the preferred one first
+     * @param protocols ALPN protocols in order of preference
      */
     public static SslContext clientPort(TlsFiles files, String... protocols) {
         return server(files, alpn(protocols));
     }
 
-    /** Of the peer port. */
+    /** Returns the server context for the peer port. */
     public static SslContext peerPort(TlsFiles files) {
         return server(files, ApplicationProtocolConfig.DISABLED);
     }
 
-    /** Towards peer ports. */
+    /** Returns the client context for connections to peer ports. */
     public static SslContext toPeers(TlsFiles files) {
         return new JdkSslContext(
                 calling(files),
@@ -67,12 +67,15 @@ public final class TlsContexts {
                 false);
     }
 
-    /** For HTTP clients and blocking sockets of the JDK. */
+    /** Returns a client context for the JDK's HTTP clients and blocking sockets. */
     public static SSLContext calling(TlsFiles files) {
         return new LiveContext(follow(files)::current, true, files.rules());
     }
 
-    /** For gRPC towards members; without files it trusts the machine's authorities. */
+    /**
+     * Returns the client context for gRPC calls to other members. Without files it uses the system
+     * trust store.
+     */
     public static SslContext grpc(Optional<TlsFiles> files) {
         return grpc(
                 files.map(TlsFiles::certificate),
@@ -83,10 +86,10 @@ public final class TlsContexts {
     }
 
     /**
-     * For gRPC towards any server.
+     * Returns a client context for gRPC calls to any server.
      *
-     * @param certificate present if and only if key is
-     * @param trustsAnybody for tests only
+     * @param certificate present if and only if {@code key} is
+     * @param trustsAnybody disables certificate verification; for tests only
      */
     public static SslContext grpc(
             Optional<Path> certificate,
@@ -143,7 +146,7 @@ public final class TlsContexts {
                 false);
     }
 
-    /** Says of a failure which files it is about: one of them may fail because of another. */
+    /** Adds all file names to a failure, because the cause may be a mismatch between them. */
     private static RenewedContext naming(TlsFiles files, Supplier<RenewedContext> context) {
         try {
             return context.get();

@@ -1,6 +1,6 @@
 package org.pdtoolkit.net.tls;
 
-/** A file of certificates or keys cannot be used; the message names it and says why. */
+/** Thrown if a certificate or key file cannot be used. The message names the file and the cause. */
 public final class TlsFileException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

@@ -4,20 +4,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Files that turn TLS on.
+ * The files that configure TLS.
  *
- * @param certificate PEM chain of this node, leaf first
- * @param key PEM private key of the leaf, not encrypted
- * @param authority PEM certificates of the authorities that sign the others; when present everybody
- *     who calls must show a certificate signed by one of them
- * @param rules what else is demanded
+ * @param certificate this node's PEM certificate chain, leaf first
+ * @param key the leaf's unencrypted PEM private key
+ * @param authority PEM certificates of the trusted CAs; if present, every client must present a
+ *     certificate signed by one of them
+ * @param rules further restrictions
  */
 public record TlsFiles(Path certificate, Path key, Optional<Path> authority, TlsRules rules) {
     public TlsFiles(Path certificate, Path key, Optional<Path> authority) {
         this(certificate, key, authority, TlsRules.NONE);
     }
 
-    /** The same files under other rules. */
+    /** Returns a copy with different rules. */
     public TlsFiles with(TlsRules others) {
         return new TlsFiles(certificate, key, authority, others);
     }
@@ -28,7 +28,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authority, Tls
                 + certificate
                 + " with key "
                 + key
-                + authority.map(path -> " and authority " + path).orElse("")
+                + authority.map(path -> " and CA file " + path).orElse("")
                 + rules.revoked().map(path -> " and revocation list " + path).orElse("");
     }
 }

@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one side of a connection demands beyond a certificate that its authority has signed.
+ * Restrictions on a TLS connection in addition to a certificate signed by a trusted CA.
  *
- * @param protocols versions of TLS in Java's names, at least one
- * @param cipherSuites for TLS 1.2 in Java's names; empty for those that Java prefers
- * @param names common names, one of which the other side's certificate must have; empty for any
- * @param hosts names and addresses, for one of which it must be issued; empty for any
- * @param revoked list of certificates that clients may show no more
+ * @param protocols allowed TLS versions by their JDK names; at least one
+ * @param cipherSuites allowed TLS 1.2 suites by their JDK names; empty for the JDK's defaults
+ * @param names allowed common names of the peer certificate; empty allows any
+ * @param hosts the peer certificate must be valid for one of these names or addresses; empty allows
+ *     any
+ * @param revoked revocation list for client certificates
  */
 public record TlsRules(
         List<String> protocols,
@@ -23,7 +24,7 @@ public record TlsRules(
     private static final String TLS_1_3 = "TLSv1.3";
     private static final String TLS_1_2 = "TLSv1.2";
 
-    /** Nothing more. */
+    /** The defaults: TLS 1.2 and 1.3 without further restrictions. */
     public static final TlsRules NONE =
             new TlsRules(
                     List.of(TLS_1_3, TLS_1_2), List.of(), Set.of(), Set.of(), Optional.empty());
@@ -35,7 +36,7 @@ public record TlsRules(
         hosts = Set.copyOf(hosts);
     }
 
-    /** The same versions and cipher suites, and no demands on the certificate. */
+    /** Returns a copy with the same versions and cipher suites, but no certificate restrictions. */
     public TlsRules ofTransport() {
         return new TlsRules(protocols, cipherSuites, Set.of(), Set.of(), Optional.empty());
     }
@@ -45,8 +46,8 @@ public record TlsRules(
     }
 
     /**
-     * All suites to offer, or {@code null} for Java's own choice. Those of TLS 1.3 are always among
-     * them, as in Go: its few suites are no matter of choice.
+     * Returns the suites to offer, or {@code null} for the JDK's defaults. As in Go, the TLS 1.3
+     * suites are not configurable and are always included if TLS 1.3 is enabled.
      */
     List<String> suites() {
         if (cipherSuites.isEmpty()) {

@@ -1,7 +1,7 @@
 /**
- * TLS for every port and every outgoing connection: PEM files in, contexts out, renewed files
- * included.
+ * TLS for all ports and outgoing connections: builds contexts from PEM files and reloads them when
+ * the files change.
  *
- * <p>Start with {@link org.pdtoolkit.server.tls.TlsContexts}, the only place that builds a context.
+ * <p>Start with {@link org.pdtoolkit.net.tls.TlsContexts}, which creates every context.
  */
 package org.pdtoolkit.net.tls;

@@ -5,12 +5,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timer of everything that talks to clients: retries, waits, renewals. Its thread owns no
- * state, so that a task that takes too long delays other clients and nothing else.
+ * The timer for client-facing work, such as retries, timeouts and renewals. Its thread owns no
+ * state, so a slow task delays only other client requests.
  *
- * <p>Tasks are short. One that fails is logged, and a repeated one goes on.
+ * <p>Tasks must be short. A failed task is logged, and a periodic task keeps running.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class AdapterTimer extends ScheduledThreadPoolExecutor implements AutoCloseable {
     public AdapterTimer() {
@@ -21,7 +21,7 @@ public final class AdapterTimer extends ScheduledThreadPoolExecutor implements A
                     thread.setDaemon(true);
                     return thread;
                 });
-        // A watch leaves a tick behind that would come minutes after its client has gone.
+        // Otherwise the cancelled task of a closed watch would stay queued for minutes.
         setRemoveOnCancelPolicy(true);
     }
 
@@ -52,7 +52,7 @@ public final class AdapterTimer extends ScheduledThreadPoolExecutor implements A
         };
     }
 
-    /** Forgets what has not begun. */
+    /** Stops the timer and discards pending tasks. */
     @Override
     public void close() {
         shutdownNow();

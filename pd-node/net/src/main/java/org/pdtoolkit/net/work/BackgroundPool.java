@@ -12,10 +12,10 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * Few threads with a bounded queue, for work that takes too long for the threads that serve: those
- * without work end after a while.
+ * A small thread pool with a bounded queue, for work that is too slow for the event loops. Idle
+ * threads exit after a timeout.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class BackgroundPool implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
@@ -23,8 +23,10 @@ public final class BackgroundPool implements AutoCloseable {
     private final ThreadPoolExecutor threads;
 
     /**
-     * @param name of its threads, each with a number
-     * @param queueMax work that waits for a thread; more is refused
+     * Creates a pool.
+     *
+     * @param name prefix of the thread names
+     * @param queueMax maximum number of queued tasks; further tasks are rejected
      */
     public BackgroundPool(String name, int size, int queueMax) {
         AtomicInteger number = new AtomicInteger();
@@ -43,48 +45,48 @@ public final class BackgroundPool implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** A thread for every two processors, but at least {@code min}. */
+    /** Returns half the number of processors, but at least {@code min}. */
     public static int halfOfProcessors(int min) {
         return Math.max(min, Runtime.getRuntime().availableProcessors() / 2);
     }
 
     /**
-     * Runs {@code work}, which completes {@code answer}. If there is no room for it, the answer
-     * fails with TOO_MANY_REQUESTS; if it throws, with what it threw.
+     * Runs {@code work}, which must complete {@code result}. The future fails with
+     * TOO_MANY_REQUESTS if the queue is full, or with the exception that {@code work} throws.
      */
-    public void execute(Runnable work, CompletableFuture<?> answer) {
+    public void execute(Runnable work, CompletableFuture<?> result) {
         try {
             threads.execute(
                     () -> {
                         try {
                             work.run();
                         } catch (RuntimeException | Error e) {
-                            answer.completeExceptionally(e);
+                            result.completeExceptionally(e);
                         }
                     });
         } catch (RejectedExecutionException full) {
-            answer.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
+            result.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
     }
 
-    /** What {@code work} returns, on its thread; fails as {@link #execute} says. */
+    /** Runs {@code work} on the pool and returns its result. Fails like {@link #execute}. */
     public <T> CompletableFuture<T> submit(Supplier<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        execute(() -> answer.complete(work.get()), answer);
-        return answer;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        execute(() -> result.complete(work.get()), result);
+        return result;
     }
 
-    /** For stages of futures; throws {@link RejectedExecutionException} when there is no room. */
+    /** Returns an executor that throws {@link RejectedExecutionException} if the queue is full. */
     public Executor executor() {
         return threads;
     }
 
-    /** Takes no more work; what runs goes on to its end. */
+    /** Rejects new tasks and lets the submitted ones finish. */
     public void finish() {
         threads.shutdown();
     }
 
-    /** Takes no more work and interrupts what runs. */
+    /** Rejects new tasks and interrupts the running ones. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -8,9 +8,9 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Logs and counts the unexpected exceptions that this process has survived. Each one is a bug.
+ * Logs and counts unexpected exceptions that the process has caught. Each one indicates a bug.
  *
- * <p>There is one per process, like the log itself. Thread: any.
+ * <p>The state is global to the process. Thread-safe.
  */
 public final class FailureLog {
     private static final Logger LOG = LogManager.getLogger(FailureLog.class);
@@ -26,16 +26,17 @@ public final class FailureLog {
     /**
      * The failures of one source since the process started.
      *
-     * @param lastMillis unix time of the last one
+     * @param lastMillis Unix time of the last failure
      */
     public record Entry(String source, long count, long lastMillis, String lastError) {}
 
     private FailureLog() {}
 
     /**
-     * Records an exception that was contained.
+     * Records an unexpected exception that was caught.
      *
-     * @param source the component that failed; becomes a metric label, so never a client's string
+     * @param source the component that failed; used as a metric label, so it must not come from a
+     *     client
      */
     public static void record(String source, Throwable cause) {
         String error = cause.toString();

@@ -11,50 +11,52 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * Repeats an attempt until it has an answer or the time is up: the way to wait for a leader.
+ * Retries an operation until it returns a result or times out. Used to wait for a leader.
  *
- * <p>Thread: any; never blocks. Attempts after the first begin on the timer.
+ * <p>Thread-safe and non-blocking. Retries start on the timer thread.
  */
 public record Retry(ScheduledExecutorService timer, long pauseMillis, long limitMillis) {
     /**
-     * @param attempt completes empty to be repeated; a failure ends the attempts
-     * @return empty when the time is up; fails with STOPPED when the node stops first
+     * Runs {@code attempt} until it returns a value.
+     *
+     * @param attempt completes with empty to be retried; a failure stops the retries
+     * @return the value, or empty on timeout; fails with STOPPED if the node stops first
      */
     public <T> CompletableFuture<Optional<T>> ask(Supplier<CompletionStage<Optional<T>>> attempt) {
-        CompletableFuture<Optional<T>> answer = new CompletableFuture<>();
-        run(attempt, answer, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis));
-        return answer;
+        CompletableFuture<Optional<T>> result = new CompletableFuture<>();
+        run(attempt, result, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis));
+        return result;
     }
 
-    /** What an attempt returns to be repeated. */
+    /** Returns the result with which an attempt requests a retry. */
     public static <T> CompletionStage<Optional<T>> again() {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     private <T> void run(
             Supplier<CompletionStage<Optional<T>>> attempt,
-            CompletableFuture<Optional<T>> answer,
+            CompletableFuture<Optional<T>> result,
             long deadlineNanos) {
         CompletableFuture.completedFuture(attempt)
                 .thenCompose(Supplier::get)
                 .whenComplete(
                         (value, failure) -> {
                             if (failure != null) {
-                                answer.completeExceptionally(KvException.unwrapped(failure));
+                                result.completeExceptionally(KvException.unwrapped(failure));
                             } else if (value.isPresent()
                                     || System.nanoTime() - deadlineNanos >= 0) {
-                                answer.complete(value);
+                                result.complete(value);
                             } else {
-                                later(() -> run(attempt, answer, deadlineNanos), answer);
+                                later(() -> run(attempt, result, deadlineNanos), result);
                             }
                         });
     }
 
-    private void later(Runnable next, CompletableFuture<?> answer) {
+    private void later(Runnable next, CompletableFuture<?> result) {
         try {
             timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopping) {
-            answer.completeExceptionally(new KvException(KvError.STOPPED));
+            result.completeExceptionally(new KvException(KvError.STOPPED));
         }
     }
 }

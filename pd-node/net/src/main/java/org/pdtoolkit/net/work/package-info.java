@@ -1,5 +1,5 @@
 /**
- * The timer and the thread pools of the adapters, apart from the threads that renew leases and run
- * Raft. Start with {@link org.pdtoolkit.server.work.AdapterTimer}.
+ * The timer and thread pools of the API adapters, kept separate from the threads that run Raft and
+ * renew leases. Start with {@link org.pdtoolkit.net.work.AdapterTimer}.
  */
 package org.pdtoolkit.net.work;

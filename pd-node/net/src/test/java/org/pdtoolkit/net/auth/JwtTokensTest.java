@@ -34,7 +34,7 @@ class JwtTokensTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final AuthControl.Changed LOGIN = new AuthControl.Changed(1, 1L << 40, "");
 
-    /** RSA keys take seconds to make. */
+    /** Cached because generating an RSA key takes seconds. */
     private static final Map<String, KeyPair> MADE = new ConcurrentHashMap<>();
 
     @TempDir Path directory;
@@ -54,7 +54,7 @@ class JwtTokensTest {
                 ttl);
     }
 
-    /** The same for each test that asks for the same. */
+    /** Returns the cached key pair for a signing method. */
     private static KeyPair keys(String method) throws GeneralSecurityException {
         KeyPair known = MADE.get(method);
         if (known == null) {
@@ -103,7 +103,7 @@ class JwtTokensTest {
         assertEquals("alice", tokens.recognise(tokens.issue("alice", LOGIN)).user());
     }
 
-    /** etcd takes any secret; its tokens and ours are the same. */
+    /** etcd accepts a secret of any length, and pd-node must produce the same tokens from it. */
     @ParameterizedTest
     @CsvSource({
         "HS256, 1",
@@ -151,7 +151,7 @@ class JwtTokensTest {
     void whoeverHasThePublicKeyCannotSignWithIt() throws Exception {
         KeyPair keys = keys("RS256");
         JwtTokens tokens = open("RS256", keys, HOUR);
-        // The public key as the secret of an HMAC: the classic confusion.
+        // Algorithm confusion: the public key is used as an HMAC secret.
         byte[] known = Files.readAllBytes(directory.resolve("pub.pem"));
         Path secret = Files.write(directory.resolve("stolen"), known);
         JwtTokens forger = JwtTokens.open("HS256", Optional.empty(), Optional.of(secret), HOUR);
@@ -173,7 +173,7 @@ class JwtTokensTest {
     void keysOfOpensslsOlderFormAreRead() throws Exception {
         KeyPair keys = keys("RS256");
         byte[] pkcs8 = keys.getPrivate().getEncoded();
-        // 26 bytes of a 2048-bit key's PKCS #8 wrap the older form.
+        // The PKCS #1 key follows a 26-byte header in the PKCS #8 encoding of a 2048-bit key.
         Path older = pem("old.pem", "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length));
         Path pub = pem("pub.pem", "PUBLIC KEY", keys.getPublic().getEncoded());
         JwtTokens tokens = JwtTokens.open("PS256", Optional.of(pub), Optional.of(older), HOUR);

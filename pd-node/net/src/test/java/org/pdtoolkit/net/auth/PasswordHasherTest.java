@@ -30,7 +30,7 @@ class PasswordHasherTest {
 
     @Test
     void etcdsHashesAreUnderstood() {
-        // Made by Go's bcrypt with cost 4 of the password "alicepw".
+        // Hash of the password "alicepw" from Go's bcrypt with cost 4.
         String hash = "$2a$04$9WULYn5qd7bqpzQUeuRNOe.c1gkdr4Fx2BYzoEaifDGy8q4EFaogS";
         assertTrue(hasher.verify("alicepw", hash).join());
         assertFalse(hasher.verify("alicepx", hash).join());

@@ -21,7 +21,7 @@ import org.pdtoolkit.kv.KvException;
 class SimpleTokensTest {
     private static final long TTL_SECONDS = 300;
 
-    /** Near the end of the scale: the clock may overflow. */
+    /** Starts near Long.MAX_VALUE so that the clock overflows during the tests. */
     private long nanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(10);
 
     private long revision = 5;

@@ -38,7 +38,7 @@ import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.net.support.RawHttp;
 
-/** The port itself: protocols, bounds, opening and closing. */
+/** Tests protocol detection, limits, startup and shutdown of the client port. */
 @Tag("slow")
 class ClientPortTest {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -184,7 +184,7 @@ class ClientPortTest {
                                     return HttpReply.of(200, "text/plain", call.target());
                                 }),
                 PortLimits.defaults());
-        // A read that brings more than 128 requests ends the connection.
+        // More than 128 pipelined requests in one read would close the connection.
         int requests = 100;
         try (RawHttp http = new RawHttp(address())) {
             StringBuilder all = new StringBuilder();
@@ -256,7 +256,7 @@ class ClientPortTest {
             try {
                 answer = String.valueOf(http.answer().status());
             } catch (IOException reset) {
-                // The refusal can be lost when the server closes on data it has not read.
+                // The response can be lost if the server closes the socket with unread data.
                 answer = "reset";
             }
         }
@@ -269,7 +269,7 @@ class ClientPortTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // the beginning of a TLS greeting, on a port without TLS
+                // The start of a TLS ClientHello, sent to a plaintext port.
                 "\26\3\1\2\0\1\0\1\374\3\3\r\n\r\n",
                 "nonsense\r\n\r\n",
                 "GET / HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
@@ -307,7 +307,7 @@ class ClientPortTest {
             half.send(PREFACE);
             whole.send(PREFACE + EMPTY_SETTINGS);
             assertTrue(half.closedByServer());
-            // The other has outlived the same deadline; it answers a ping.
+            // The connection that sent SETTINGS survives the timeout and acknowledges a ping.
             whole.send("\0\0\10\6\0\0\0\0\0" + "12345678");
             assertFalse(whole.closedByServer());
         }
@@ -329,7 +329,7 @@ class ClientPortTest {
         return new String(head.array(), StandardCharsets.ISO_8859_1) + payload;
     }
 
-    /** A call of health's Watch up to its request: HEADERS, in HPACK without a table. */
+    /** Returns the HEADERS frame of a Health/Watch call, in HPACK without the dynamic table. */
     private static String headers(int stream) {
         String path = "/grpc.health.v1.Health/Watch";
         return frame(
@@ -365,7 +365,7 @@ class ClientPortTest {
                 http.send(headers(stream));
             }
             assertTrue(http.until(reset(last, refused), 1).endsWith(reset(last, refused)));
-            // One less makes room for one more.
+            // Cancelling one call frees a slot for another.
             http.send(reset(3, cancel));
             http.send(headers(last + 2) + frame(0, 1, last + 2, emptyRequest));
             String served = frame(0, 0, last + 2, "\0\0\0\0\2\b\1");
@@ -383,7 +383,7 @@ class ClientPortTest {
         }
     }
 
-    /** Calls that are cancelled at once cost the server more than the client. */
+    /** Rapid reset: calls that are cancelled immediately cost the server more than the client. */
     @Test
     void aConnectionMayNotBeginAndCancelCallsWithoutEnd() throws IOException {
         open();
@@ -484,7 +484,7 @@ class ClientPortTest {
         try (RawHttp http = new RawHttp(address())) {
             http.send(PREFACE + EMPTY_SETTINGS);
             String ping = "\0\0\10\6\0\0\0\0\0" + "12345678";
-            // Too early twice, which is forgiven; a third time would not be.
+            // gRPC tolerates two early pings, but not a third.
             http.send(ping + ping);
             CompletableFuture.runAsync(
                             () -> {},

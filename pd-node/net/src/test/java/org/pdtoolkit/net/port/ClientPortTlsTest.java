@@ -52,7 +52,7 @@ import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** The port behind TLS. */
+/** Tests the client port with TLS. */
 @Tag("slow")
 class ClientPortTlsTest {
     private final AtomicReference<SSLSession> seenSession = new AtomicReference<>();

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 class RequestBudgetTest {
     private static final int MIB = 1 << 20;
 
-    /** 60 MiB of buffers; 80 MiB for one request and 90 MiB for all. */
+    /**
+     * Returns a budget with 60 MiB of buffers, and 80 MiB of heap per request and 90 MiB in total.
+     */
     private static RequestBudget budget(Duration waitMax) {
         return new RequestBudget(240 * MIB, waitMax, Runnable::run);
     }

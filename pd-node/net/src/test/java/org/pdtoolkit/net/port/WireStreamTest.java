@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.net.support.RawCall;
 
-/** A service that takes all messages off the wire, and is at times slower than its client. */
+/**
+ * Tests a service that reads all messages through a WireStream and is sometimes slower than its
+ * client.
+ */
 @Tag("slow")
 class WireStreamTest {
     private static final int PATIENCE_SECONDS = 20;
@@ -138,7 +141,7 @@ class WireStreamTest {
         random = new Random(repetition.getCurrentRepetition());
         List<String> sent = new ArrayList<>();
         ByteBuf all = Unpooled.buffer();
-        // Several times what the client may send ahead, and one message that alone is more.
+        // Send several flow-control windows of data, including one message larger than the window.
         for (int i = 0; i < 2_000; i++) {
             int size = i == 1_000 ? 256 << 10 : 1 + random.nextInt(1 << random.nextInt(13));
             byte[] message = new byte[size];

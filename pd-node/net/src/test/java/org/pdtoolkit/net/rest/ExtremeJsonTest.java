@@ -13,7 +13,7 @@ class ExtremeJsonTest {
         return JsonTree.parseRequest(json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A store may send these as its slow trend, which every list of stores then shows. */
+    /** A store may report these values in its slow trend, which appears in every store list. */
     @Test
     void aResponseWithNanOrInfinityIsValidJson() {
         List<Double> values =

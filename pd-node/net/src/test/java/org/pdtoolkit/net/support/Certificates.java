@@ -10,9 +10,9 @@ import javax.net.ssl.SSLContext;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * An authority made for one test, and what it issued.
+ * A test CA and a certificate issued by it.
  *
- * @param node of a server or a client on loopback
+ * @param node the certificate for a server or client on loopback
  */
 public record Certificates(X509Bundle authority, X509Bundle node) {
     public static Certificates issue() throws Exception {
@@ -27,7 +27,9 @@ public record Certificates(X509Bundle authority, X509Bundle node) {
         return new Certificates(authority, node);
     }
 
-    /** Of a client that trusts the authority, and shows the node's certificate when it is asked. */
+    /**
+     * Returns a client context that trusts the CA and presents the node's certificate on request.
+     */
     public SSLContext clientContext() throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
@@ -37,7 +39,7 @@ public record Certificates(X509Bundle authority, X509Bundle node) {
         return context;
     }
 
-    /** Signs itself; nobody knows it yet. */
+    /** Creates a new self-signed CA. */
     public static X509Bundle authority(String subject) throws Exception {
         return new CertificateBuilder()
                 .ecp256()
@@ -47,9 +49,10 @@ public record Certificates(X509Bundle authority, X509Bundle node) {
     }
 
     /**
-     * Writes the node's files.
+     * Writes the node's TLS files.
      *
-     * @param clientsShowCertificates whether the authority is among them
+     * @param clientsShowCertificates whether to include the CA file, which requires client
+     *     certificates
      */
     public TlsFiles files(Path directory, boolean clientsShowCertificates) throws IOException {
         Path certificate =

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 
-/** A consensus group whose state a test sets. */
+/** A stub {@link Consensus} whose state is set by the test. */
 public final class FixedConsensus implements Consensus {
     public volatile long leaderId = -1;
     public volatile List<Member> members =

@@ -14,7 +14,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
-/** A store of fixed content that answers ranges; what only the real one can do, it refuses. */
+/** A stub {@link ReplicatedKv} with fixed content that supports only range reads. */
 public final class FixedKv implements ReplicatedKv {
     private final NavigableMap<Bytes, Bytes> pairs = new TreeMap<>();
     public volatile Optional<KvException> failure = Optional.empty();

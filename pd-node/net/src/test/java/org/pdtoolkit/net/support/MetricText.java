@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the Prometheus text format and refuses what Prometheus would refuse. */
+/** Parses the Prometheus text format and fails on input that Prometheus would reject. */
 public final class MetricText {
     private static final Pattern HEAD =
             Pattern.compile("# (HELP|TYPE) ([a-zA-Z_:][a-zA-Z0-9_:]*) (.+)");
@@ -26,7 +26,7 @@ public final class MetricText {
 
     private MetricText() {}
 
-    /** All figures by their names with labels, as they stand in the text. */
+    /** Returns all sample values, keyed by metric name and labels as written. */
     public static Map<String, Double> read(String text) {
         Map<String, String> types = new HashMap<>();
         Map<String, Double> samples = new TreeMap<>();

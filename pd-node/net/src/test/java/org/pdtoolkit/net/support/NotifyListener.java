@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 
-/** Hears what a service tells systemd, in systemd's place. Thread: one. */
+/** A fake systemd notification socket that records the messages it receives. Not thread-safe. */
 public final class NotifyListener implements AutoCloseable {
     private static final long LOOK_NANOS = 5_000_000;
 
@@ -24,9 +24,9 @@ public final class NotifyListener implements AutoCloseable {
     private final List<String> heard = new ArrayList<>();
 
     /**
-     * Skips the test where there are no such sockets.
+     * Binds the socket, or skips the test if the platform does not support it.
      *
-     * @param address a path, or a name behind {@code @}
+     * @param address a path, or an abstract name that starts with {@code @}
      */
     public NotifyListener(String address) {
         Assumptions.assumeTrue(Epoll.isAvailable(), "Netty's native library does not load here");
@@ -39,12 +39,12 @@ public final class NotifyListener implements AutoCloseable {
         }
     }
 
-    /** What NOTIFY_SOCKET is to be. */
+    /** Returns the value for NOTIFY_SOCKET. */
     public String address() {
         return address;
     }
 
-    /** Every line so far, in order. */
+    /** Returns all lines received so far, in order. */
     public List<String> heard() {
         try {
             DomainDatagramSocketAddress from = receive();
@@ -65,13 +65,13 @@ public final class NotifyListener implements AutoCloseable {
         return socket.recvFromDomainSocket(buffer, 0, buffer.capacity());
     }
 
-    /** Forgets what was heard so far. */
+    /** Discards the lines received so far. */
     public void forget() {
         heard();
         heard.clear();
     }
 
-    /** Waits for a line that begins so, and returns the first. */
+    /** Waits for a line with the given prefix and returns the first match. */
     public String await(String beginning, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {

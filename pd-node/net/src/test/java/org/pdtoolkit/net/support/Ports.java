@@ -38,7 +38,7 @@ public final class Ports {
         }
     }
 
-    /** A gRPC channel in the clear to the first address of a port. */
+    /** Opens a plaintext gRPC channel to the port's first address. */
     public static ManagedChannel channel(ClientPort port) {
         return NettyChannelBuilder.forAddress(port.addresses().get(0))
                 .usePlaintext()

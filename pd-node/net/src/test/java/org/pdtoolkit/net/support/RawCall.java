@@ -29,7 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.port.ClientPort;
 
-/** A gRPC call whose client says itself how messages are cut into frames. */
+/** A gRPC client call that lets the test control how messages are split into frames. */
 public final class RawCall implements AutoCloseable {
     private static final int PREFIX_BYTES = 5;
 
@@ -37,15 +37,13 @@ public final class RawCall implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel stream;
 
-    /** Messages of the server. */
+    /** The messages received from the server. */
     public final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
 
-    /** The status at the end, or what came in its place. */
+    /** The final gRPC status, or a description of how the stream ended without one. */
     public final CompletableFuture<String> end = new CompletableFuture<>();
 
-    /**
-     * @param method its full name
-     */
+    /** Starts a call to the method with the given full name. */
     public RawCall(ClientPort port, String method) throws Exception {
         this(port.addresses().get(0), method);
     }
@@ -112,7 +110,7 @@ public final class RawCall implements AutoCloseable {
         }
     }
 
-    /** Adds a message to what is to be sent. */
+    /** Appends a length-prefixed message to {@code out}. */
     public static void write(ByteBuf out, byte[] message) {
         out.writeByte(0).writeInt(message.length).writeBytes(message);
     }
@@ -123,9 +121,9 @@ public final class RawCall implements AutoCloseable {
     }
 
     /**
-     * Sends all in frames of any size, and ends the client's half of the call.
+     * Sends the data in frames of random size and half-closes the call.
      *
-     * @param frameMax size of the largest
+     * @param frameMax maximum frame size
      */
     public void sendInPieces(ByteBuf all, int frameMax, Random random) throws InterruptedException {
         int total = all.readableBytes();
@@ -134,9 +132,9 @@ public final class RawCall implements AutoCloseable {
             stream.writeAndFlush(
                     new DefaultHttp2DataFrame(
                             Unpooled.copiedBuffer(all.readSlice(size)), !all.isReadable()));
-            // However small the frames are, some hundred rests are enough.
+            // Limit the pauses to about a hundred, however small the frames are.
             if (random.nextInt(Math.max(20, total / frameMax / 100)) == 0) {
-                // The server comes to rest between two frames.
+                // Let the server go idle between two frames.
                 TimeUnit.MILLISECONDS.sleep(1);
             }
         }

@@ -22,7 +22,9 @@ public final class RawHttp implements AutoCloseable {
     private final InputStream in;
 
     /**
-     * @param fields by name in lower case; the last value of repeated fields
+     * A parsed response.
+     *
+     * @param fields headers by lower-case name; the last value of a repeated header
      */
     public record Answer(int status, Map<String, String> fields, String body) {}
 
@@ -98,7 +100,7 @@ public final class RawHttp implements AutoCloseable {
                 new String(body, StandardCharsets.UTF_8));
     }
 
-    /** Whether the server closes without another byte. */
+    /** Returns whether the server closes the connection without sending more data. */
     public boolean closedByServer() throws IOException {
         try {
             return in.read() < 0;
@@ -107,7 +109,10 @@ public final class RawHttp implements AutoCloseable {
         }
     }
 
-    /** What comes until {@code text} has come so many times, or the server closes. */
+    /**
+     * Reads until {@code text} has occurred {@code times} times or the server closes the
+     * connection.
+     */
     public String until(String text, int times) throws IOException {
         StringBuilder seen = new StringBuilder();
         for (int c = in.read(); c >= 0; c = in.read()) {
@@ -119,7 +124,7 @@ public final class RawHttp implements AutoCloseable {
         return seen.toString();
     }
 
-    /** Everything until the server closes. */
+    /** Reads until the server closes the connection. */
     public String rest() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys in the forms that openssl, cfssl and TiUP write. */
+/** Tests the key formats that OpenSSL, cfssl and TiUP write. */
 class PemFileTest {
     private static final byte[] P256 = HexFormat.of().parseHex("06082a8648ce3d030107");
 
@@ -54,13 +54,16 @@ class PemFileTest {
         return PemFile.of("k.pem", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What stands behind the head of PKCS #8 is the older form. */
+    /** Returns the PKCS #1 key, which follows the PKCS #8 header. */
     private static byte[] rsaPkcs1() {
         byte[] der = rsa.getPrivate().getEncoded();
         return Arrays.copyOfRange(der, 26, der.length);
     }
 
-    /** SEC 1 with the curve in it, which openssl's "ec" and "ecparam -genkey" write. */
+    /**
+     * Returns a SEC 1 key, optionally with the curve, as "openssl ec" and "openssl ecparam -genkey"
+     * write it.
+     */
     private static byte[] ecSec1(boolean curve) {
         byte[] der = ec.getPrivate().getEncoded();
         byte[] secret = Arrays.copyOfRange(der, der.length - 32, der.length);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 
-/** Both sides of a connection, from the same files. */
+/** Tests client and server contexts that are built from the same files. */
 @Tag("slow")
 class TlsContextsTest {
     private static final long GONE_SECONDS = 10;
@@ -66,7 +66,10 @@ class TlsContextsTest {
                 .buildIssuedBy(authority);
     }
 
-    /** The extension itself: the builder takes no name that it would not look up. */
+    /**
+     * Encodes the extension by hand, because the builder rejects names that are not valid DNS
+     * names.
+     */
     private static byte[] dnsName(String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -81,7 +84,7 @@ class TlsContextsTest {
         Files.writeString(folder.resolve("node.key"), node.getPrivateKeyPEM());
     }
 
-    /** Answers each connection with one byte, as long as the test runs. */
+    /** Sends one byte to each connection until the test ends. */
     private void serve() throws IOException {
         server =
                 (SSLServerSocket)
@@ -95,7 +98,7 @@ class TlsContextsTest {
                                 try (Socket socket = server.accept()) {
                                     socket.getOutputStream().write(1);
                                 } catch (IOException e) {
-                                    // The client did not like us, or the test is over.
+                                    // The client rejected the certificate, or the test has ended.
                                     continue;
                                 }
                             }
@@ -141,7 +144,10 @@ class TlsContextsTest {
         }
     }
 
-    /** As people do it: one file after the other, and the first only half at first. */
+    /**
+     * Replaces the files one at a time, as an operator would, and leaves the first half-written for
+     * a while.
+     */
     @Test
     void renewedFilesCountSoonAndNoCallFailsMeanwhile() throws Exception {
         var context = TlsContexts.calling(files);

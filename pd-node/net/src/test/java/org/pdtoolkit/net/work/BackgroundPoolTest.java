@@ -28,7 +28,7 @@ class BackgroundPoolTest {
         pool.close();
     }
 
-    /** What has room is done, late as it may be; the rest is told so at once. */
+    /** Queued tasks eventually run; the others are rejected immediately. */
     @ParameterizedTest
     @CsvSource({"18, 0", "19, 1", "1800, 1782"})
     void asMuchWorkWaitsAsThereIsRoomFor(int work, int refused) throws Exception {
@@ -65,7 +65,7 @@ class BackgroundPoolTest {
         assertEquals(7, pool.submit(() -> 7).get());
     }
 
-    /** A caller that waits must not wait for ever, whatever has happened there. */
+    /** An Error must fail the future too, or the caller would wait forever. */
     @Test
     void anErrorFailsItsAnswerToo() throws Exception {
         CompletableFuture<Integer> answer =
