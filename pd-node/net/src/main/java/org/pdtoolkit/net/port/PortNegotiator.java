@@ -95,7 +95,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                         sniffer.name(),
                         null,
                         InternalProtocolNegotiators.grpcNegotiationHandler(grpc))
-                .addAfter(sniffer.name(), null, streams.probes())
                 .addAfter(sniffer.name(), null, new FlushConsolidationHandler(FLUSHES_MAX, true));
         sniffer.fireUserEventTriggered(
                 InternalProtocolNegotiationEvent.withAttributes(

@@ -57,7 +57,7 @@ public final class WireStream {
     private final ByteCount bytes;
     private final int sizeMax;
     private final Backlog backlog;
-    private final ProbePacer probes;
+
     private Reader reader;
 
     /** Whether messages that span frames are reassembled for the reader. */
@@ -80,9 +80,7 @@ public final class WireStream {
             Http2ConnectionEncoder encoder,
             Http2Stream stream,
             ByteCount bytes,
-            int sizeMax,
-            ProbePacer probes) {
-        this.probes = probes;
+            int sizeMax) {
         this.context = context;
         this.encoder = encoder;
         this.stream = stream;
@@ -158,11 +156,6 @@ public final class WireStream {
         } catch (Http2Exception e) {
             throw new IllegalStateException("released more bytes than were queued", e);
         }
-    }
-
-    /** Answers the client's next bandwidth probe late; see {@link ProbePacer}. */
-    public void delayProbe() {
-        probes.delayNext();
     }
 
     /** Returns whether the connection and the stream's flow-control window can accept more data. */

@@ -24,7 +24,6 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private final Http2Connection.PropertyKey inboundKey;
     private final ByteCount bytes;
     private final int sizeMax;
-    private final ProbePacer probes = new ProbePacer();
 
     /** The stream whose HEADERS frame gRPC is processing. gRPC starts the call during that time. */
     private Http2Stream starting;
@@ -65,17 +64,6 @@ final class WireStreams extends Http2FrameListenerDecorator {
         return streams;
     }
 
-    /** Has to see what gRPC writes. */
-    ProbePacer probes() {
-        return probes;
-    }
-
-    @Override
-    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-        probes.onPing();
-        super.onPingRead(ctx, data);
-    }
-
     /**
      * Creates the stream for the call that is being started; returns null if there is no such call.
      */
@@ -83,8 +71,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
         if (starting == null || !context.executor().inEventLoop()) {
             return null;
         }
-        WireStream stream =
-                new WireStream(context, grpc.encoder(), starting, bytes, sizeMax, probes);
+        WireStream stream = new WireStream(context, grpc.encoder(), starting, bytes, sizeMax);
         starting.setProperty(key, stream);
         return stream;
     }

@@ -44,9 +44,6 @@ final class TsoStream implements StreamObserver<TsoRequest> {
 
     static final long RETRY_PAUSE_MILLIS = 50;
 
-    /** A client that asks in batches is measurably slower without its probes (ADR 0001). */
-    private static final int SINGLES_MIN = 16;
-
     private final PdCluster cluster;
     private final PdTimestamps timestamps;
     private final PdDatacentres datacentres;
@@ -60,9 +57,6 @@ final class TsoStream implements StreamObserver<TsoRequest> {
 
     /** Requests that came through gRPC. */
     private long delivered;
-
-    /** Requests in a row for one timestamp each. */
-    private long singles;
 
     private int tries;
     private long askedNanos;
@@ -157,10 +151,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         ByteBuf answer = stream.answer(TsoMessages.ANSWER_BYTES_MAX);
         messages.write(answer, last);
         stream.send(answer);
-        singles = messages.count() == 1 ? singles + 1 : 0;
-        if (singles >= SINGLES_MIN) {
-            stream.delayProbe();
-        }
+
         counters.answered(messages.count(), System.nanoTime() - begin);
         return true;
     }
