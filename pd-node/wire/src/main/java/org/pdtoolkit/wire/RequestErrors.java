@@ -170,10 +170,14 @@ public enum RequestErrors implements ErrorRow {
     REGION_KEY(
             "PD-1931",
             refused(400).named("placement:ErrKeyFormat"),
-            "key should be in hex format, %s",
+            "key should be in hex format, but \"%s\" is not an even number of hex digits",
             Hints.HEX),
     RANGE_KEY("PD-1932", refused(400), "%s", Hints.HEX),
-    BAD_HEX("PD-1933", refused(400), "%s", Hints.HEX),
+    BAD_HEX(
+            "PD-1933",
+            refused(400),
+            "invalid key \"%s\": expected an even number of hex digits",
+            Hints.HEX),
     REGION_PART(
             "PD-1934",
             refused(400),

@@ -25,8 +25,8 @@ public final class JsonBody {
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof JsonParseException problem
                     && !(problem instanceof JsonEOFException)) {
-                DecoderText words = DecoderText.of(problem, body);
-                throw new BadBody(words.text(), words.offset());
+                JsonSyntaxError error = JsonSyntaxError.of(problem, body);
+                throw new BadBody(error.text(), error.offset());
             }
             throw new BadBody("unexpected end of JSON input", body.length);
         }

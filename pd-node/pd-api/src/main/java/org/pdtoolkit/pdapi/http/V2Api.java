@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.DecoderText;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.JsonSyntaxError;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdCluster;
@@ -96,7 +96,7 @@ public final class V2Api {
             throw unread(
                     e.getCause() instanceof JsonParseException problem
                                     && !(problem instanceof JsonEOFException)
-                            ? DecoderText.of(problem, call.body()).text()
+                            ? JsonSyntaxError.of(problem, call.body()).text()
                             : "unexpected EOF");
         }
         if (value instanceof Map<?, ?> fields) {

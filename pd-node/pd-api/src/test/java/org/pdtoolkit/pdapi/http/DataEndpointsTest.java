@@ -214,7 +214,7 @@ class DataEndpointsTest {
             value = {
                 "''        | EOF",
                 "{\"name\"  | unexpected EOF",
-                "x         | invalid character 'x' looking for beginning of value",
+                "x         | invalid character near byte 1: the request body is not valid JSON",
                 "[]        | json: cannot unmarshal array into Go value of type TYPE",
                 "{\"name\":5} | json: cannot unmarshal number into Go struct field"
                         + " CreateKeyspaceParams.name of type string"

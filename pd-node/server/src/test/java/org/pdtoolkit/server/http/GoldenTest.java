@@ -93,6 +93,14 @@ class GoldenTest {
                 answer.body());
     }
 
+    /** Returns the recorded body, with pd-node's own message for a JSON syntax error. */
+    private String expectedBody(Case recorded) {
+        return cluster.fill(recorded.get("response_body"))
+                .replace(
+                        "invalid character 'b' looking for beginning of object key string",
+                        "invalid character near byte 2: the request body is not valid JSON");
+    }
+
     private String id(String name) {
         return cluster.fill("\"<MEMBER_ID:" + name + ">\"");
     }
@@ -110,7 +118,7 @@ class GoldenTest {
                             recorded.get("request_body"));
             String name = recorded.get("case") + " " + recorded.get("path");
             assertEquals(recorded.get("status"), String.valueOf(answer.status()), name);
-            assertEquals(cluster.fill(recorded.get("response_body")), recordable(answer), name);
+            assertEquals(expectedBody(recorded), recordable(answer), name);
             recorded.answer()
                     .forEach(
                             (field, value) ->

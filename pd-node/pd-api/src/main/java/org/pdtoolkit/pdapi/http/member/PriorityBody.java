@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.DecoderText;
 import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.JsonSyntaxError;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
@@ -52,7 +52,7 @@ final class PriorityBody {
         } catch (JsonEOFException e) {
             return refused(decoderProblem("unexpected EOF", -1));
         } catch (JsonParseException e) {
-            DecoderText problem = DecoderText.of(e, body);
+            JsonSyntaxError problem = JsonSyntaxError.of(e, body);
             return refused(decoderProblem(problem.text(), problem.offset()));
         } catch (IOException e) {
             return refused(decoderProblem("invalid JSON body", 0));

@@ -19,7 +19,6 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.GoNumbers;
-import org.pdtoolkit.net.rest.HexText;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Query;
@@ -161,7 +160,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         try {
             return Bytes.wrap(HexFormat.of().parseHex(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(RequestErrors.BAD_HEX, HexText.problem(text));
+            throw new Refusal(RequestErrors.BAD_HEX, text);
         }
     }
 

@@ -15,7 +15,6 @@ import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
-import org.pdtoolkit.net.rest.HexText;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.JsonBody;
@@ -231,7 +230,7 @@ public final class RuleEndpoints implements HttpEndpoints {
         try {
             key = Bytes.wrap(HexFormat.of().parseHex(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(RequestErrors.REGION_KEY, HexText.problem(text));
+            throw new Refusal(RequestErrors.REGION_KEY, text);
         }
         return shown(rules -> rules(rules.at(key)));
     }

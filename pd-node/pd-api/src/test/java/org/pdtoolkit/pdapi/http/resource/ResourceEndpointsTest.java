@@ -66,7 +66,7 @@ class ResourceEndpointsTest {
         assertTrue(shown.contains("\"exec_elapsed_time_ms\": 1000"), "a number: " + shown);
         assertTrue(shown.contains("\"action\": 2"), shown);
         assertEquals(
-                "400 invalid character 'x' looking for beginning of value",
+                "400 invalid character near byte 1: the request body is not valid JSON",
                 send("POST", group, "x"));
         assertTrue(
                 send("PUT", group, "{\"priority\":-5}")
