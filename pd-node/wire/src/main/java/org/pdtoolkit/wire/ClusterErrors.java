@@ -5,7 +5,7 @@ import static io.grpc.Status.Code.UNKNOWN;
 
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
-/** Errors about stores and regions: rows as those of {@link ErrorCatalogue}. */
+/** Catalogue of errors about stores and regions. See {@link ErrorCatalogue} for the conventions. */
 public enum ClusterErrors implements ErrorRow {
     // Stores.
     STORE_NOT_FOUND("PD-1601", refused(), "invalid store ID %s, not found", Hints.STORE),
@@ -14,18 +14,18 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1603",
             ErrorForm.header(ErrorType.STORE_TOMBSTONE, 410),
             "store is tombstone",
-            "a removed store never comes back: start it anew with an empty data directory"),
+            "a removed store cannot rejoin: restart it with an empty data directory"),
     STORE_ENGINE(
             "PD-1604",
             ErrorForm.header(ErrorType.INVALID_VALUE, 400),
             "invalid store engine label value: %s, valid values are \"tikv\", \"tiflash\","
                     + " \"tiflash_compute\" or empty",
-            "correct the label engine of the store"),
+            "correct the store's engine label"),
     STORE_NEEDS_RULES(
             "PD-1605",
             refused(),
             "placement rules is disabled",
-            "TiFlash needs replication.enable-placement-rules"),
+            "set replication.enable-placement-rules to true before adding TiFlash"),
     STORE_INVALID("PD-1606", refused(), "invalid put store %s", Hints.STORE_BUG),
     STORE_VERSION_INVALID(
             "PD-1607",
@@ -36,7 +36,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1608",
             refused(),
             "version should compatible with version  %s, got %s",
-            "upgrade the store: its major and minor version must not be behind the cluster's"),
+            "upgrade the store to at least the cluster's major and minor version"),
     STORE_ADDRESS_TAKEN(
             "PD-1609",
             refused(),
@@ -63,9 +63,9 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1614",
             refused(),
             "invalid cluster %s, mismatch cluster id %s",
-            "send the cluster's own id; GetMembers tells it"),
+            "use the cluster id that GetMembers returns"),
 
-    // Reports on streams.
+    // Heartbeat streams.
     REPORT_STORE_NOT_FOUND("PD-1621", unknown(), "invalid store ID %s, not found", Hints.STORE),
     REPORT_INVALID("PD-1622", refused(), "invalid request region, %s", Hints.STORE_BUG),
     REPORT_WITHOUT_PEERS(
@@ -74,28 +74,29 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1624",
             refused(),
             "region is stale: region %s origin %s",
-            "nothing to do: a newer leader of the region has reported already"),
-    // Go's error for "the other side has nothing more to say".
-    STREAM_HALF_CLOSED("PD-1625", unknown(), "EOF", "nothing to do: the store closed its stream"),
+            "no action needed: a newer leader of the region has already sent a heartbeat"),
+    // The message of Go's io.EOF, which PD returns when the client half-closes a stream.
+    STREAM_HALF_CLOSED(
+            "PD-1625", unknown(), "EOF", "no action needed: the store closed its stream"),
 
-    // Followers of the leader's regions.
+    // Region synchronization from the leader to followers.
     SYNC_REPLACED(
             "PD-1626",
             unavailable(),
             "region syncer stream closed",
-            "nothing to do: the member has opened a newer stream"),
+            "no action needed: the member has opened a newer stream"),
     SYNC_STOPPED(
             "PD-1627",
             unavailable(),
             "region syncer stopped",
-            "follow the new leader; GetMembers names it"),
+            "reconnect to the new leader, which GetMembers returns"),
 
-    // Where keys are.
+    // Region lookups.
     REGION_NOT_FOUND(
             "PD-1631",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
             "region not found",
-            "this follower does not know the region: ask the leader"),
+            "the region is not in this follower's cache: send the request to the leader"),
     RANGES_OVERLAP("PD-1632", refused(), "invalid key range, ranges overlapped", Hints.RANGES),
     RANGE_BACKWARDS("PD-1633", refused(), "invalid key range, start key > end key", Hints.RANGES),
     HOLE_BETWEEN_REGIONS(
@@ -110,7 +111,7 @@ public enum ClusterErrors implements ErrorRow {
                     + " [%3$s, %4$s), [%4$s, %2$s) is missing",
             Hints.HOLE),
 
-    // Splits that stores begin.
+    // Splits requested by stores.
     SPLIT_WITHOUT_REGION(
             "PD-1641",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 400),
@@ -120,7 +121,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1642",
             ErrorForm.header(ErrorType.INCOMPATIBLE_VERSION, 400),
             "batch_split incompatible with current cluster version %s",
-            "upgrade the oldest store; a new cluster has no version before PutStore"),
+            "upgrade the oldest store; a new cluster has no version until the first PutStore"),
     SCHEDULING_HALTED(
             "PD-1643",
             refused().named("cluster:ErrSchedulingIsHalted"),
@@ -135,30 +136,30 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1645",
             refused(),
             "region not found, request region: %s",
-            "the store asks again after its next heartbeat"),
+            "no action needed: the store retries after its next region heartbeat"),
     SPLIT_EPOCH_OLD(
             "PD-1646",
             refused(),
             "invalid region epoch, request: %s, current: %s",
-            "nothing to do: a newer leader of the region has reported already"),
+            "no action needed: a newer leader of the region has already sent a heartbeat"),
     SPLIT_PAUSED(
             "PD-1648",
             refused(),
             "region split is paused by replication mode",
-            "the replication status tells what the mode waits for"),
+            "check the replication mode status to see why splits are paused"),
     SPLIT_OF_GROUP(
             "PD-1649",
             refused(),
             "cannot split affinity region",
-            "its group's regions are merged: split it by hand, or delete the group"),
+            "regions of an affinity group are kept merged: split manually, or delete the group"),
     SPLIT_REPORT_INVALID("PD-1647", refused(), "invalid split region", Hints.STORE_BUG),
 
-    // Operators. The unfilled places are PD's.
+    // Operators. PD also sends the unfilled format specifiers in these messages.
     OPERATOR_NOT_FOUND(
             "PD-1661",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
             "Not Found",
-            "no operator runs for the region, and none has ended in the last ten minutes"),
+            "the region has no running operator, and none finished in the last ten minutes"),
     OPERATOR_REGION_UNKNOWN(
             "PD-1662",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
@@ -171,14 +172,18 @@ public enum ClusterErrors implements ErrorRow {
             Hints.REGION),
     SCATTER_NOTHING(
             "PD-1664", unknown().named("scatter:ErrEmptyRegion"), "empty region", Hints.REGION),
-    OPERATOR_REFUSED("PD-1665", unknown(), "%s", "ask again when the region is whole and at rest"),
+    OPERATOR_REFUSED(
+            "PD-1665",
+            unknown(),
+            "%s",
+            "retry when the region is fully replicated and is not changing"),
     OPERATOR_NOT_ADDED(
             "PD-1666",
             refused(),
             "operator canceled because cannot add an operator to the execute queue",
-            "another operator runs for the region: ask again later"),
+            "the region already has an operator: retry later"),
 
-    // Timestamps of the cluster.
+    // Min resolved TS and external timestamp.
     RESOLVED_STORE_NOT_FOUND(
             "PD-1651", unknown().named("core:ErrStoreNotFound"), "store %s not found", Hints.STORE),
     EXTERNAL_TIMESTAMP_AHEAD(
@@ -230,18 +235,19 @@ public enum ClusterErrors implements ErrorRow {
     }
 
     private static final class Hints {
-        static final String STORE = "the stores call lists the ids";
+        static final String STORE = "list the store ids with 'pdctl store'";
         static final String STORE_BUG = "the store sent a malformed request";
-        static final String REGION = "the regions call lists the ids";
-        static final String RANGES = "send the ranges in the order of their keys";
+        static final String REGION = "list the region ids with 'pdctl region'";
+        static final String RANGES = "send non-overlapping ranges in ascending key order";
         static final String HOLE =
-                "a region there has no leader that reports it: see which stores are down";
+                "a region in this range has sent no heartbeat: check for stores that are down";
         static final String EXTERNAL =
-                "it only moves forward, up to a timestamp of now, once every region has its"
-                        + " replicas";
+                "the external timestamp must increase and not exceed the current TSO,"
+                        + " and all regions must be replicated";
         static final String ADDRESS =
-                "give the store an address of its own, or remove the store that had it before";
+                "give the store a unique address, or remove the store that used it before";
         static final String LABELS =
-                "strictly-match-label is on: give the store exactly the labels of location-labels";
+                "strictly-match-label is enabled: give the store exactly the labels in"
+                        + " location-labels";
     }
 }

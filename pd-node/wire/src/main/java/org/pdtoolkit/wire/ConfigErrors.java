@@ -2,7 +2,10 @@ package org.pdtoolkit.wire;
 
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
-/** Errors about the replicated settings: rows as those of {@link ErrorCatalogue}. */
+/**
+ * Catalogue of errors about the replicated settings. See {@link ErrorCatalogue} for the
+ * conventions.
+ */
 public enum ConfigErrors implements ErrorRow {
     VALUE("PD-1801", refused(400), "%s", Hints.SHOW),
     VALUE_BROKEN("PD-1802", refused(500), "%s", Hints.SHOW),
@@ -11,35 +14,35 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1804",
             refused(400),
             "config prefix %s not found",
-            "only replicated settings can be changed while the node runs; for others there are its"
-                    + " flags and its configuration file"),
+            "only replicated settings can be changed at run time; set the others with"
+                    + " flags or in the configuration file"),
     DEPRECATED(
             "PD-1805",
             refused(500),
             "%s has already been deprecated",
-            "use the setting that took its place: enable-... for disable-..., store-limit for"
-                    + " store-balance-rate"),
+            "use its replacement: enable-... instead of disable-..., store-limit"
+                    + " instead of store-balance-rate"),
     NOT_WHILE_RUNNING(
             "PD-1806",
             refused(400),
             "cannot update config item %s dynamically",
-            "set it before the start"),
+            "change it in the configuration file and restart the node"),
     TEMPORARY_UNSUPPORTED(
             "PD-1807",
             refused(400),
             "unsupported ttl config %s",
-            "only some limits can be set for a time; write schedule. before the name"),
+            "only some limits support a TTL, and their names need the prefix 'schedule.'"),
     TEMPORARY_LIVES(
             "PD-1808",
             refused(400),
             "need to clean up TTL first for %s",
-            "wait until the temporary value has run out, or delete it with ttlSecond=0"),
+            "wait until the temporary value expires, or delete it with ttlSecond=0"),
     OUT_OF_RANGE("PD-1809", refused(400), "%s cannot be %s: it must be %s", Hints.RANGE),
     TOO_LARGE(
             "PD-1810",
             refused(400),
             "the settings would take %s bytes; the limit is %s",
-            "remove entries from the lists and maps among the settings"),
+            "remove entries from the settings that are lists or maps"),
 
     // Scheduling.
     RANGE("PD-1811", refused(500), "%s should between %s and %s", Hints.RANGE),
@@ -51,19 +54,19 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1816",
             refused(500),
             "low-space-ratio should be larger than high-space-ratio",
-            "both say how full a disk is: low space begins where more is used"),
+            "both are ratios of used disk space: raise low-space-ratio or lower high-space-ratio"),
     CHOICE(
             "PD-1817",
             refused(500),
             "%s %s is invalid",
             "leader-schedule-policy is count or size; key-type is table, raw or txn"),
 
-    // Replicas.
+    // Replication.
     LABEL_FORMAT(
             "PD-1821",
             refused(500),
             "%s does not match format \"%s\"",
-            "use letters, digits and - _ . / for labels"),
+            "labels may contain only letters, digits and - _ . /"),
     ISOLATION_LEVEL(
             "PD-1822",
             refused(500),
@@ -93,7 +96,7 @@ public enum ConfigErrors implements ErrorRow {
             "invalid replication mode: %s",
             "the modes are majority and dr-auto-sync"),
 
-    // The server.
+    // Server settings.
     FLOW_ROUNDING(
             "PD-1831",
             refused(500).named("server:ErrConfiguration"),
@@ -103,7 +106,7 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1832",
             refused(500),
             "dashboard address %s is not the client url of any member",
-            "use auto, none, or a URL from the members call"),
+            "use auto, none, or a client URL from 'pdctl member'"),
     ONLY_LOG_LEVEL("PD-1833", refused(400), "only support changing log level", Hints.SHOW),
     LOG_LEVEL(
             "PD-1834",
@@ -121,7 +124,7 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1837",
             refused(500).named("semver:ErrSemverNewVersion"),
             "%1$s: %1$s",
-            "a version has three numbers: 8.5.0"),
+            "use a semantic version, such as 8.5.0"),
     VERSION_MISSING("PD-1838", refused(400), "not set cluster-version", Hints.SHOW),
     LABEL_ACTION("PD-1839", refused(500), "unknown action %s", "the actions are set and delete"),
     CONTROLLER_UNKNOWN("PD-1840", refused(400), "controller config item %s not found", Hints.SHOW),
@@ -129,7 +132,7 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1841",
             refused(400),
             "can't update controller child item %s, only top-level items are allowed",
-            "pdctl resource-manager sets the parts too"),
+            "use 'pdctl resource-manager' to set nested items"),
     CONTROLLER_FAILED(
             "PD-1842", refused(400), "failed to update controller config: %s", Hints.SHOW),
     PREFIX_ALONE("PD-1843", refused(400), "cannot update config prefix %s", Hints.SHOW),
@@ -152,9 +155,10 @@ public enum ConfigErrors implements ErrorRow {
     }
 
     private static final class Hints {
-        static final String URL = "a URL has a scheme and a host: http://10.0.0.1:2379";
-        static final String SHOW = "GET /pd/api/v1/config shows all settings and their form";
-        static final String RANGE = "choose a value within the bounds";
-        static final String RULE = "change the placement rules themselves: pdctl config rules";
+        static final String URL = "include a scheme and a host, such as http://10.0.0.1:2379";
+        static final String SHOW = "GET /pd/api/v1/config shows all settings and their formats";
+        static final String RANGE = "choose a value in the allowed range";
+        static final String RULE =
+                "update the placement rules instead, with 'pdctl config placement-rules'";
     }
 }

@@ -4,8 +4,8 @@ import io.grpc.Status;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
- * Errors about what PD keeps for stores and clients beside the cluster itself: garbage collection,
- * keyspaces, resource groups, global configuration. Rows as those of {@link ErrorCatalogue}.
+ * Catalogue of errors about GC safe points, keyspaces, resource groups and global config. See
+ * {@link ErrorCatalogue} for the conventions.
  */
 public enum DataErrors implements ErrorRow {
     // Garbage collection.
@@ -45,12 +45,12 @@ public enum DataErrors implements ErrorRow {
             "PD-1707",
             refused("gc:ErrGCOnInvalidKeyspace"),
             "trying to manage GC in keyspace %s (id: %s) where keyspace level GC is not enabled",
-            "the keyspace shares the cluster's safe points: leave the keyspace out of the request"),
+            "this keyspace uses the cluster-wide safe points: omit the keyspace from the request"),
     GC_COLLECTOR_TTL(
             "PD-1708",
             refused(""),
             "TTL of gc_worker's service safe point must be infinity",
-            "send the largest 64 bit number as TTL"),
+            "send the maximum 64-bit integer as the TTL"),
     INVALID_ARGUMENT(
             "PD-1709",
             refused("common:ErrInvalidArgument"),
@@ -60,7 +60,7 @@ public enum DataErrors implements ErrorRow {
             "PD-1710",
             refused("strconv:ErrStrconvParseUint"),
             "parse uint error: strconv.ParseUint: parsing %s: %s",
-            "a client has stored something else than a timestamp: put or delete the key"),
+            "the key does not contain a timestamp: overwrite or delete it"),
     GC_BARRIER_ID_TOO_LONG(
             "PD-1711",
             refused(""),
@@ -112,24 +112,24 @@ public enum DataErrors implements ErrorRow {
             "PD-1728",
             refused(""),
             "cannot change keyspace state from %s to %s",
-            "enabled, disabled, archived, tombstone: one step at a time, and back from disabled"
-                    + " only"),
+            "states change one step at a time: enabled, disabled, archived, tombstone;"
+                    + " only a disabled keyspace can be enabled again"),
     KEYSPACE_DEFAULT_FIXED(
             "PD-1729",
             refused("keyspace:ErrModifyDefaultKeyspace"),
             "cannot modify default keyspace's state",
-            "clients that name no keyspace use this one"),
+            "the default keyspace must stay enabled for clients that do not specify a keyspace"),
     KEYSPACE_CONFIG_STATE(
             "PD-1730",
             refused(""),
             "cannot change config for keyspace with state %s",
-            "only enabled and disabled keyspaces have settings to change"),
+            "the config can be changed only while the keyspace is enabled or disabled"),
     KEYSPACE_CONFIG_EXPECTED(
             "PD-1731",
             ErrorForm.header(ErrorType.UNKNOWN, 409)
                     .named("keyspace:ErrKeyspaceConfigPreconditionFailed"),
             "keyspace config precondition failed, %s",
-            "somebody else was first: look at the settings and repeat"),
+            "another client changed the config: read it again and retry"),
     KEYSPACE_CONFIG_FIXED(
             "PD-1732",
             refused("keyspace:ErrUnsupportedOperationInKeyspace"),
@@ -139,7 +139,7 @@ public enum DataErrors implements ErrorRow {
             "PD-1733",
             refused("keyspace:ErrRegionSplitTimeout"),
             "region split timeout",
-            "see that the stores are up, or set keyspace.wait-region-split to false"),
+            "check that the stores are up, or set keyspace.wait-region-split to false"),
     KEYSPACE_INCOMPLETE("PD-1734", refused(""), "keyspace %s is empty", Hints.KEYSPACE_ID),
     KEYSPACE_UNREADABLE(
             "PD-1735",
@@ -172,12 +172,12 @@ public enum DataErrors implements ErrorRow {
             "PD-1750",
             failed("", 404),
             "keyspace manager not found with keyspace name: %s, id: %s",
-            "a keyspace has a limit once it has a resource group"),
+            "create a resource group in the keyspace first"),
     RESOURCE_GROUP_RESERVED(
             "PD-1743",
             failed("resourcemanager:ErrDeleteReservedGroup", 500),
             "cannot delete reserved group",
-            "everybody without another group is in the default one"),
+            "the default group is required for clients without another resource group"),
     RESOURCE_GROUP_INVALID(
             "PD-1744",
             failed("resourcemanager:ErrInvalidGroup", 500),
@@ -219,7 +219,7 @@ public enum DataErrors implements ErrorRow {
             "the stored resource group %s cannot be parsed; create it again or delete it",
             "pdctl doctor shows the key and the reason"),
 
-    // Global configuration, and watches.
+    // Global config and watches.
     GLOBAL_CONFIG_PATH(
             "PD-1761",
             ErrorForm.grpc(Status.Code.INVALID_ARGUMENT, 400),
@@ -229,17 +229,17 @@ public enum DataErrors implements ErrorRow {
             "PD-1762",
             ErrorForm.header(ErrorType.GLOBAL_CONFIG_NOT_FOUND, 404),
             "key %s not found",
-            "store it first"),
+            "check the key name, or store the key first"),
     WATCH_COMPACTED(
             "PD-1763",
             ErrorForm.header(ErrorType.DATA_COMPACTED, 410),
             "required watch revision: %s is smaller than current compact/min revision %s.",
-            "read everything again and watch from there"),
+            "read the keys again and watch from the returned revision"),
     WATCH_RANGE_EMPTY(
             "PD-1764",
             ErrorForm.grpc(Status.Code.UNKNOWN, 400),
             "mvcc: watcher range is empty",
-            "the end of a range comes after its first key"),
+            "the range end must be greater than the start key"),
     WATCH_ENDED(
             "PD-1765",
             ErrorForm.header(ErrorType.UNKNOWN, 400),
@@ -251,17 +251,17 @@ public enum DataErrors implements ErrorRow {
             "too many global config names: %s, expected at most %s",
             "load the whole path, or split the request"),
 
-    // Requests over HTTP.
+    // HTTP requests.
     BODY_NOT_READ(
             "PD-1781",
             ErrorForm.grpc(Status.Code.INVALID_ARGUMENT, 400).named("gin:ErrBindJSON"),
             "%s",
-            "the request body is not the JSON that this call takes"),
+            "send a JSON body in the format that this endpoint expects"),
     NUMBER_NOT_READ(
             "PD-1782",
             ErrorForm.grpc(Status.Code.INVALID_ARGUMENT, 400),
             "strconv.%s: parsing \"%s\": invalid syntax",
-            "send a whole number");
+            "send an integer");
 
     private final ErrorCells cells;
 
@@ -273,7 +273,7 @@ public enum DataErrors implements ErrorRow {
         return ErrorForm.header(ErrorType.UNKNOWN, 500).named(name);
     }
 
-    /** Fails the whole call. */
+    /** Returns a form that fails the call with a gRPC status instead of a header error. */
     private static ErrorForm failed(String name, int http) {
         return ErrorForm.grpc(Status.Code.UNKNOWN, http).named(name);
     }
@@ -284,15 +284,16 @@ public enum DataErrors implements ErrorRow {
     }
 
     private static final class Hints {
-        static final String SAFE_POINT = "safe points never move back: ask for the present one";
-        static final String KEYSPACES = "the keyspaces call lists them";
+        static final String SAFE_POINT =
+                "safe points cannot decrease: read the current value first";
+        static final String KEYSPACES = "list the keyspaces with 'pdctl keyspace list'";
         static final String KEYSPACE_NAME =
-                "1 to 20 letters, digits, hyphens and underscores, and not DEFAULT";
-        static final String KEYSPACE_ID = "ids are from 1 to 16777215";
-        static final String GROUPS = "the resource groups call lists them";
+                "use 1 to 20 letters, digits, hyphens or underscores; DEFAULT is reserved";
+        static final String KEYSPACE_ID = "use a keyspace id from 1 to 16777215";
+        static final String GROUPS = "list the resource groups to check the name";
         static final String GROUP_SETTINGS =
-                "a name of at most 32 characters, RU mode, a priority from 0 to 16";
+                "use RU mode, a name of at most 32 characters, and a priority from 0 to 16";
         static final String BARRIER_TS =
-                "that old data may be gone already: take a newer timestamp";
+                "data at that timestamp may already be garbage-collected: use a newer timestamp";
     }
 }

@@ -4,29 +4,31 @@ import io.grpc.Status;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
- * Every error a client can meet: one row each, and the only place where its text is written.
+ * The catalogue of errors that clients can receive. Each error has one entry, and its message is
+ * written only here.
  *
- * <p>Texts are wire contract: clients of PD or etcd compare words of many of them ({@code not
- * leader}, {@code is not leader}, {@code mismatch cluster id}). A text is a {@link
- * java.util.Formatter} pattern; ids go in as texts, since they are unsigned.
+ * <p>Messages are part of the wire contract: PD and etcd clients match on phrases such as {@code
+ * not leader}, {@code is not leader} and {@code mismatch cluster id}. A message is a {@link
+ * java.util.Formatter} pattern. Ids are passed as strings because they are unsigned.
  *
- * <p>A row travels in one of three forms, and the form is contract as well: as a gRPC status, as an
- * error inside a response header ({@link #header()} is not {@code OK}), or as an HTTP answer. The
- * mapping from the errors of the layers below to rows is an exhaustive switch in the adapters.
+ * <p>An error is sent as a gRPC status, inside a response header ({@link #header()} is not {@code
+ * OK}), or as an HTTP response. That form is part of the contract too. The adapters map errors of
+ * the lower layers to entries with exhaustive switches.
  *
- * <p>The rows {@code ETCD_*} are all that etcd clients know; for them {@link #httpStatus} is what
- * the JSON gateway answers.
+ * <p>The {@code ETCD_*} entries are the errors that etcd clients know. Their {@link #httpStatus} is
+ * the status that the JSON gateway returns.
  *
- * <p>Errors about stores and regions have a catalogue of their own, {@link ClusterErrors}.
+ * <p>{@link ClusterErrors}, {@link ConfigErrors}, {@link DataErrors}, {@link GroupErrors} and
+ * {@link RequestErrors} list further errors by subject.
  */
 public enum ErrorCatalogue implements ErrorRow {
-    // Who serves.
+    // Leadership and request forwarding.
     NOT_LEADER("PD-1001", grpc(Status.Code.UNAVAILABLE, 503), "not leader", Hints.ASK_LEADER),
     SERVER_NOT_STARTED(
             "PD-1002",
             grpc(Status.Code.UNAVAILABLE, 500).named("server:ErrServerNotStarted"),
             "server not started",
-            "wait until the node has joined its cluster; its log says what it waits for"),
+            "wait until the node has joined the cluster; its log shows the progress"),
     CLUSTER_ID_MISMATCH(
             "PD-1003",
             grpc(Status.Code.FAILED_PRECONDITION, 412),
@@ -36,17 +38,17 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1004",
             header(ErrorType.NOT_BOOTSTRAPPED, 503),
             "cluster id is not ready",
-            "wait until the members have elected a leader for the first time"),
+            "wait until the cluster has elected its first leader"),
     REDIRECT_TO_NOT_LEADER(
             "PD-1005",
             grpc(Status.Code.UNAVAILABLE, 500).named("apiutil:ErrRedirectToNotLeader"),
             "redirect to not leader",
-            "the leader changed under the request: repeat it"),
+            "the leader changed during the request: retry"),
     REDIRECT_NO_LEADER(
             "PD-1006",
             grpc(Status.Code.UNAVAILABLE, 503).named("apiutil:ErrRedirectNoLeader"),
             "redirect finds no leader",
-            "no PD leader was elected within the wait: see that a majority of members is up"),
+            "no PD leader was elected in time: check that a majority of members is up"),
     REDIRECT_FAILED(
             "PD-1007",
             grpc(Status.Code.UNAVAILABLE, 500).named("apiutil:ErrRedirect"),
@@ -66,7 +68,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1010",
             grpc(Status.Code.UNAVAILABLE, 503),
             "not leader and follower handling not allowed",
-            "ask the leader, or allow followers to answer by pd-allow-follower-handle"),
+            "send the request to the leader, or set pd-allow-follower-handle"),
 
     // Timestamps.
     TSO_NOT_LEADER("PD-1101", tso(), "requested pd is not leader of cluster", Hints.ASK_LEADER),
@@ -75,25 +77,26 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1103",
             tso(),
             "timestamp in memory isn't initialized",
-            "the leader is saving its first window: repeat the request"),
+            "the leader is persisting its first TSO window: retry"),
     TSO_EXHAUSTED(
             "PD-1104",
             tso(),
             "generate tso maximum number of retries exceeded",
-            "more than 2^18 timestamps per step were asked for, or the disk is too slow"),
+            "more than 2^18 timestamps were requested per update interval, or the disk"
+                    + " is too slow"),
     TSO_COUNT_ZERO(
-            "PD-1105", tso(), "tso count should be positive", "ask for at least one timestamp"),
+            "PD-1105", tso(), "tso count should be positive", "request at least one timestamp"),
     TSO_COUNT_TOO_LARGE(
             "PD-1106",
             tso(),
             "tso count %s is larger than the maximum 262144",
-            "split the request: one millisecond holds 2^18 timestamps"),
+            "split the request: at most 2^18 timestamps fit into one millisecond"),
     TSO_NOT_AGREED(
             "PD-1107",
             tso(),
             "global tso allocator maximum number of retries exceeded",
-            "a member that serves a datacentre's timestamps does not answer: repeat the request, or"
-                    + " transfer that allocator"),
+            "a local TSO allocator does not respond: retry, or transfer the allocator"
+                    + " to another member"),
     ALLOCATOR_NOT_FOUND(
             "PD-1108",
             new ErrorForm(
@@ -108,12 +111,13 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1109",
             tso(),
             "requested pd is not leader of %s allocator",
-            "ask the member that the members call names for the datacentre"),
+            "send the request to the allocator leader that GetMembers returns for this"
+                    + " dc-location"),
     SENDER_NOT_LEADER(
             "PD-1110",
             grpc(Status.Code.FAILED_PRECONDITION, 412),
             "mismatch leader id, need %s but got %s",
-            "only the PD leader may ask this"),
+            "only the PD leader may send this request"),
     DC_LOCATION_NOT_FOUND(
             "PD-1111",
             header(ErrorType.UNKNOWN, 500),
@@ -123,9 +127,9 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1112",
             header(ErrorType.UNKNOWN, 500),
             "the number of dc-location meets the upper limit",
-            "at most 15 datacentres can ever have timestamps of their own"),
+            "at most 15 dc-locations can use local TSO over the lifetime of a cluster"),
 
-    // Bootstrap, in the order in which the checks are made.
+    // Bootstrap, in the order of validation.
     NOT_BOOTSTRAPPED(
             "PD-1201",
             header(ErrorType.NOT_BOOTSTRAPPED, 500),
@@ -140,7 +144,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1203",
             header(ErrorType.ALREADY_BOOTSTRAPPED, 409),
             "cluster is already bootstrapped",
-            "join the cluster as a further store"),
+            "register the store with the existing cluster instead"),
     BOOTSTRAP_STORE_MISSING(
             "PD-1204", badBootstrap(), "missing store meta for bootstrap %s", Hints.STORE_BUG),
     BOOTSTRAP_STORE_ID_ZERO("PD-1205", badBootstrap(), "invalid zero store id", Hints.STORE_BUG),
@@ -164,27 +168,27 @@ public enum ErrorCatalogue implements ErrorRow {
             Hints.STORE_BUG),
     BOOTSTRAP_PEER_ID_ZERO("PD-1211", badBootstrap(), "invalid zero peer id", Hints.STORE_BUG),
 
-    // Guarded writes, ids, members.
+    // Conditional writes, id allocation and members.
     TXN_CONFLICT(
             "PD-1301",
             header(ErrorType.UNKNOWN, 500).named("etcd:ErrEtcdTxnConflict"),
             "etcd transaction failed, conflicted and rolled back",
-            "another member or client was first: look at the state and repeat"),
+            "another member or client made a conflicting change: check the state and retry"),
     ID_EXHAUSTED(
             "PD-1302",
             header(ErrorType.UNKNOWN, 500).named("idalloc:ErrIDExhausted"),
             "id exhausted",
-            "ask for fewer ids at once"),
+            "request fewer ids at a time"),
     MEMBER_NOT_FOUND(
             "PD-1303",
             grpc(Status.Code.NOT_FOUND, 404),
             "not found, pd: %s",
-            "the members call lists the names"),
+            "list the member names with 'pdctl member'"),
     NO_TRANSFEREE(
             "PD-1304",
             grpc(Status.Code.FAILED_PRECONDITION, 500),
             "no valid pd to transfer etcd leader",
-            "name a member that is up and no learner"),
+            "choose a member that is up and is not a learner"),
     BAD_LEADER_PRIORITY(
             "PD-1305",
             grpc(Status.Code.INVALID_ARGUMENT, 400),
@@ -194,29 +198,26 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1306",
             header(ErrorType.UNKNOWN, 500).named("etcd:ErrEtcdMemberRemove"),
             "%1$s: %1$s",
-            "the members call lists the ids; health shows who answers"),
+            "check the member id with 'pdctl member' and the quorum with 'pdctl health'"),
     BAD_MEMBER_ID(
             "PD-1307",
             grpc(Status.Code.INVALID_ARGUMENT, 400),
             "strconv.ParseUint: parsing \"%s\": %s",
-            "the members call lists the ids, in decimal"),
+            "use a decimal member id from 'pdctl member'"),
     PLACEMENT_FAILED(
-            "PD-1399",
-            header(ErrorType.UNKNOWN, 500),
-            "%s",
-            "see the server log of the leader at this time"),
+            "PD-1399", header(ErrorType.UNKNOWN, 500), "%s", "see the leader's log for details"),
 
-    // Requests over HTTP.
+    // HTTP requests.
     BAD_JSON(
             "PD-1401",
             grpc(Status.Code.INVALID_ARGUMENT, 400),
             "%s",
-            "the request body is not the JSON that this call takes"),
+            "send a JSON body in the format that this endpoint expects"),
     RATE_LIMIT(
             "PD-1406",
             grpc(Status.Code.RESOURCE_EXHAUSTED, 429).named("server:ErrRateLimitExceeded"),
             "rate limit exceeded",
-            "operators have limited these requests: repeat it later"),
+            "an administrator has set a rate limit for these requests: retry later"),
     BODY_TOO_LARGE(
             "PD-1402",
             grpc(Status.Code.RESOURCE_EXHAUSTED, 413),
@@ -226,36 +227,36 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1403",
             grpc(Status.Code.NOT_FOUND, 404),
             "Not Found",
-            "the JSON gateway has no such path; the manual lists them"),
+            "the JSON gateway has no such path; see docs/ETCD.md"),
     GATEWAY_METHOD_WRONG(
             "PD-1404",
             grpc(Status.Code.UNIMPLEMENTED, 501),
             "Method Not Allowed",
-            "the paths of the JSON gateway take POST"),
+            "use POST for the JSON gateway"),
     HOST_NOT_ALLOWED(
             "PD-1405",
             grpc(Status.Code.PERMISSION_DENIED, 421),
             "host %s is not in --host-whitelist",
-            "name the host in --host-whitelist, or use an address that is in it"),
+            "add the host to --host-whitelist, or use a listed address"),
 
-    // A node in proxy mode.
+    // Proxy mode.
     PROXY_NO_ENDPOINT(
             "PD-1501",
             grpc(Status.Code.UNAVAILABLE, 503),
             "httpproxy: zero endpoints currently available",
-            "the proxy reaches no member; its log names the URLs it asks"),
+            "the proxy cannot reach any member; its log shows the URLs that it tried"),
     PROXY_NO_ANSWER(
             "PD-1502",
             grpc(Status.Code.UNAVAILABLE, 502),
             "httpproxy: unable to get response from %s endpoint(s)",
-            "see that the members are up and that the proxy reaches their client URLs"),
+            "check that the members are up and that the proxy can reach their client URLs"),
     PROXY_READ_ONLY(
             "PD-1503",
             grpc(Status.Code.PERMISSION_DENIED, 501),
             "this proxy is read-only and does not forward %s",
-            "write to a member, or to a proxy started with --proxy on"),
+            "send writes to a member, or to a proxy started with --proxy on"),
 
-    // The store, in etcd's words.
+    // The key-value store, with etcd's messages.
     ETCD_KEY_EMPTY("PD-2001", invalid(), "etcdserver: key is not provided", Hints.REQUEST),
     ETCD_KEY_NOT_FOUND("PD-2002", invalid(), "etcdserver: key not found", Hints.REQUEST),
     ETCD_VALUE_PROVIDED("PD-2003", invalid(), "etcdserver: value is provided", Hints.REQUEST),
@@ -273,12 +274,12 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2008",
             grpc(Status.Code.OUT_OF_RANGE, 400),
             "etcdserver: mvcc: required revision is a future revision",
-            "read at revision 0 for the newest"),
+            "use revision 0 to read the latest revision"),
     ETCD_LEASE_NOT_FOUND(
             "PD-2009",
             grpc(Status.Code.NOT_FOUND, 404),
             "etcdserver: requested lease not found",
-            "the lease ran out or was revoked: grant a new one"),
+            "the lease has expired or was revoked: grant a new one"),
     ETCD_LEASE_EXISTS(
             "PD-2010",
             precondition(),
@@ -291,29 +292,29 @@ public enum ErrorCatalogue implements ErrorRow {
             Hints.REQUEST),
     ETCD_REQUEST_TOO_LARGE(
             "PD-2012", invalid(), "etcdserver: request is too large", "split the request"),
-    // etcd means RESOURCE_EXHAUSTED here and sends UNKNOWN; clients know the latter.
+    // etcd defines RESOURCE_EXHAUSTED for this error but sends UNKNOWN, which clients expect.
     ETCD_TOO_MANY_REQUESTS(
             "PD-2013",
             unknown(),
             "etcdserver: too many requests",
-            "the node is overloaded: repeat after a pause"),
+            "the node is overloaded: retry later"),
     ETCD_NO_LEADER(
             "PD-2014",
             unavailable(),
             "etcdserver: no leader",
-            "see that a majority of members is up and connected"),
+            "check that a majority of members is up and connected"),
     ETCD_BAD_TRANSFEREE(
             "PD-2019",
             precondition(),
             "etcdserver: bad leader transferee",
-            "name a voting member of the cluster; 'pdctl member' lists them"),
+            "choose a voting member from 'pdctl member'"),
     ETCD_NOT_LEADER("PD-2015", precondition(), "etcdserver: not leader", Hints.ASK_LEADER),
     ETCD_TIMEOUT("PD-2016", unavailable(), "etcdserver: request timed out", Hints.OUTCOME_UNKNOWN),
     ETCD_LEADER_CHANGED(
             "PD-2017", unavailable(), "etcdserver: leader changed", Hints.OUTCOME_UNKNOWN),
     ETCD_STOPPED("PD-2018", unavailable(), "etcdserver: server stopped", Hints.OUTCOME_UNKNOWN),
 
-    // Requests and the store.
+    // Request validation and storage.
     ETCD_CLIENT_VERSION(
             "PD-2020",
             invalid(),
@@ -333,30 +334,30 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2024",
             precondition(),
             "etcdserver: member ID already exist",
-            "a second request in the same second: repeat it"),
+            "the id collides with a member added in the same second: retry"),
     ETCD_PEER_URL_EXISTS(
             "PD-2025",
             precondition(),
             "etcdserver: Peer URLs already exists",
             "choose peer URLs that no other member has"),
-    // etcd means FAILED_PRECONDITION here.
+    // etcd defines FAILED_PRECONDITION for this error but sends UNKNOWN.
     ETCD_NOT_ENOUGH_STARTED(
             "PD-2026",
             unknown(),
             "etcdserver: re-configuration failed due to not enough started members",
-            "start the members that were added before, then repeat"),
+            "start the previously added members, then retry"),
     ETCD_MEMBER_URLS(
             "PD-2027", invalid(), "etcdserver: given member URLs are invalid", Hints.REQUEST),
     ETCD_MEMBER_NOT_FOUND(
             "PD-2028",
             grpc(Status.Code.NOT_FOUND, 404),
             "etcdserver: member not found",
-            "the member list names the ids"),
+            "list the member ids with 'etcdctl member list'"),
     ETCD_NOT_LEARNER(
             "PD-2029",
             precondition(),
             "etcdserver: can only promote a learner member",
-            "the member votes already"),
+            "no action needed: the member is already a voter"),
     ETCD_LEARNER_NOT_READY(
             "PD-2030",
             precondition(),
@@ -387,7 +388,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2036",
             invalid(),
             "etcdserver: user name is empty",
-            "send a user name, or a token while authentication is on"),
+            "send a user name, or a token if authentication is enabled"),
     ETCD_USER_NOT_FOUND(
             "PD-2037", precondition(), "etcdserver: user name not found", Hints.REQUEST),
     ETCD_ROLE_EXISTS(
@@ -399,7 +400,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2041",
             invalid(),
             "etcdserver: authentication failed, invalid user ID or password",
-            "check user and password"),
+            "check the user name and password"),
     ETCD_PERMISSION_NOT_GIVEN(
             "PD-2042", invalid(), "etcdserver: permission not given", Hints.REQUEST),
     ETCD_PERMISSION_DENIED(
@@ -421,7 +422,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2046",
             precondition(),
             "etcdserver: authentication is not enabled",
-            "go on without a token"),
+            "send the request without credentials"),
     ETCD_INVALID_TOKEN(
             "PD-2047",
             grpc(Status.Code.UNAUTHENTICATED, 401),
@@ -435,7 +436,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "etcdserver: revision of auth store is old",
             "authenticate again"),
 
-    // The state of the cluster.
+    // Cluster state.
     ETCD_NOT_CAPABLE(
             "PD-2050",
             precondition(),
@@ -455,32 +456,32 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2053",
             unavailable(),
             "etcdserver: request timed out, waiting for the applied index took too long",
-            "the member lags behind: ask another one"),
+            "the member is lagging behind: try another member"),
     ETCD_UNHEALTHY(
             "PD-2054",
             unavailable(),
             "etcdserver: unhealthy cluster",
-            "wait until a majority of members is connected for five seconds"),
+            "wait until a majority of members has been connected for five seconds"),
     ETCD_CORRUPT(
             "PD-2055",
             grpc(Status.Code.DATA_LOSS, 500),
             "etcdserver: corrupt cluster",
-            "a member's data differ: find and replace it, then disarm the alarm"),
+            "a member's data is inconsistent: replace that member, then disarm the alarm"),
     ETCD_LEARNER(
             "PD-2056",
             precondition(),
             "etcdserver: rpc not supported for learner",
-            "ask a voting member"),
+            "send the request to a voting member"),
     ETCD_DOWNGRADE_FORMAT(
             "PD-2057",
             invalid(),
             "etcdserver: wrong downgrade target version format",
-            "write major.minor"),
+            "use the format major.minor"),
     ETCD_DOWNGRADE_TARGET(
             "PD-2058",
             invalid(),
             "etcdserver: invalid downgrade target version",
-            "only the next lower minor version can be the target"),
+            "the target must be exactly one minor version lower"),
     ETCD_DOWNGRADE_NO_VERSION(
             "PD-2059",
             precondition(),
@@ -490,40 +491,40 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2060",
             precondition(),
             "etcdserver: cluster has a downgrade job in progress",
-            "cancel it first"),
+            "cancel the running downgrade first"),
     ETCD_DOWNGRADE_NONE(
             "PD-2061",
             precondition(),
             "etcdserver: no inflight downgrade job",
-            "nothing to cancel"),
+            "no action needed: there is no downgrade to cancel"),
     ETCD_CANCELED("PD-2062", canceled(), "etcdserver: request canceled", Hints.OUTCOME_UNKNOWN),
     ETCD_DEADLINE_EXCEEDED(
             "PD-2063", deadline(), "etcdserver: context deadline exceeded", Hints.OUTCOME_UNKNOWN),
 
-    // Texts without etcd's prefix or with a code by accident; clients compare only the text.
+    // Errors without etcd's prefix or with an incidental code. Clients compare only the message.
     ETCD_STREAM_SORT(
             "PD-2064",
             unimplemented(),
             "RangeStream does not support custom sort orders",
-            "sort on the client's side, or use Range"),
+            "sort in the client, or use Range"),
     ETCD_STREAM_FILTER(
             "PD-2065",
             unimplemented(),
             "RangeStream does not support revision filters",
-            "filter on the client's side, or use Range"),
+            "filter in the client, or use Range"),
     ETCD_NO_PASSWORD_USER(
             "PD-2066",
             unknown(),
             "auth: authentication failed, password was given for no password user",
-            "that user logs in by certificate only"),
+            "this user can authenticate only with a client certificate"),
     ETCD_TRANSFER_TIMEOUT(
             "PD-2067",
             unknown(),
             "etcdserver: request timed out, leader transfer took too long",
-            "ask who leads, then repeat"),
+            "check which member is the leader, then retry"),
     ETCD_UNKNOWN_METHOD("PD-2068", unknown(), "etcdserver: unknown method", Hints.REQUEST),
     ETCD_ELECTION_NO_LEADER(
-            "PD-2069", unknown(), "election: no leader", "nobody holds this election"),
+            "PD-2069", unknown(), "election: no leader", "no candidate has won this election yet"),
     ETCD_ELECTION_NOT_LEADER(
             "PD-2070",
             unknown(),
@@ -537,20 +538,20 @@ public enum ErrorCatalogue implements ErrorRow {
             grpc(Status.Code.RESOURCE_EXHAUSTED, 429),
             "grpc: received message larger than max (%s vs. %s)",
             "split the request"),
-    // The words of etcd's hash library.
+    // The message of the bcrypt library that etcd uses.
     PASSWORD_TOO_LONG(
             "PD-2074",
             unknown(),
             "bcrypt: password length exceeds 72 bytes",
             "choose a shorter password"),
-    // Ours: PD or etcd stops at such a request.
+    // Errors specific to pd-node. etcd crashes on these requests.
     ALARM_UNKNOWN("PD-2075", invalid(), "etcdserver: unknown alarm or alarm action", Hints.REQUEST),
     ANSWER_TOO_LARGE(
             "PD-2076",
             grpc(Status.Code.RESOURCE_EXHAUSTED, 429),
-            "etcdserver: the answer is too large for the memory of this member, ask for fewer keys"
-                    + " at a time",
-            "read in parts, with a limit or as a stream");
+            "etcdserver: the response is too large for this member's memory; request"
+                    + " fewer keys at a time",
+            "paginate with a limit, or use RangeStream");
 
     private final ErrorCells cells;
 
@@ -613,10 +614,11 @@ public enum ErrorCatalogue implements ErrorRow {
     }
 
     private static final class Hints {
-        static final String ASK_LEADER = "ask the PD leader; the members call names it";
+        static final String ASK_LEADER =
+                "send the request to the PD leader, which GetMembers returns";
         static final String STORE_BUG = "the store sent a malformed bootstrap request";
         static final String REQUEST = "correct the request";
         static final String OUTCOME_UNKNOWN =
-                "the outcome of a write is unknown: read before repeating it";
+                "a write may or may not have been applied: read the state before retrying";
     }
 }

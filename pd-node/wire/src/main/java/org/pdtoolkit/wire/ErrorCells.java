@@ -1,10 +1,10 @@
 package org.pdtoolkit.wire;
 
 /**
- * What a catalogue says of one error.
+ * The definition of one catalogue entry.
  *
  * @param code stable identifier, {@code PD-nnnn}; never reused for another error
- * @param pattern a {@link java.util.Formatter} pattern
- * @param hint what the reader can do about it
+ * @param pattern the message, as a {@link java.util.Formatter} pattern
+ * @param hint how to resolve the error
  */
 public record ErrorCells(String code, ErrorForm form, String pattern, String hint) {}

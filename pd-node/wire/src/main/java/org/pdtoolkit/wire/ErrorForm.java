@@ -4,11 +4,11 @@ import io.grpc.Status;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
- * How an {@link ErrorRow} travels.
+ * How an {@link ErrorRow} is sent to a client over gRPC and HTTP.
  *
- * @param header {@code OK}: as a status
- * @param name the error's name in PD, such as {@code cluster:ErrNotBootstrapped}; empty for none
- * @param lead in front of every text of this form
+ * @param header error type in the response header; {@code OK} if the error is sent as a gRPC status
+ * @param name PD's name for the error, such as {@code cluster:ErrNotBootstrapped}; may be empty
+ * @param lead prefix of every message with this form
  */
 public record ErrorForm(Status.Code grpc, ErrorType header, int http, String name, String lead) {
     static ErrorForm grpc(Status.Code code, int http) {

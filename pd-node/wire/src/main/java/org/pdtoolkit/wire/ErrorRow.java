@@ -3,12 +3,12 @@ package org.pdtoolkit.wire;
 import io.grpc.Status;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
-/** A row of a catalogue of errors, see {@link ErrorCatalogue}. */
+/** An entry of an error catalogue, such as {@link ErrorCatalogue}. */
 public interface ErrorRow {
-    /** The row itself. */
+    /** Returns the definition of this entry. */
     ErrorCells cells();
 
-    /** Stable identifier, {@code PD-nnnn}; never reused for another error. */
+    /** Returns the stable identifier, {@code PD-nnnn}, which is never reused for another error. */
     default String code() {
         return cells().code();
     }
@@ -17,22 +17,25 @@ public interface ErrorRow {
         return cells().form();
     }
 
-    /** A {@link java.util.Formatter} pattern. */
+    /** Returns the message as a {@link java.util.Formatter} pattern. */
     default String pattern() {
         return cells().pattern();
     }
 
-    /** What the reader can do about it. */
+    /** Returns advice on how to resolve the error. */
     default String hint() {
         return cells().hint();
     }
 
-    /** Status of the call when the error travels as a gRPC status. */
+    /** Returns the code to use if the error is sent as a gRPC status. */
     default Status.Code grpcCode() {
         return form().grpc();
     }
 
-    /** Type inside the response header; {@code OK} for a row that travels as a status. */
+    /**
+     * Returns the error type for the response header, or {@code OK} if the error is sent as a
+     * status.
+     */
     default ErrorType header() {
         return form().header();
     }
@@ -41,24 +44,29 @@ public interface ErrorRow {
         return form().http();
     }
 
-    /** The bare text. */
+    /** Formats the message without PD's error name. */
     default String text(Object... arguments) {
         String text = form().lead() + pattern();
         return text.indexOf('%') < 0 ? text : String.format(text, arguments);
     }
 
-    /** The text behind the error's name, {@code [PD:class:Name]text}; bare if it has no name. */
+    /**
+     * Formats the message as {@code [PD:class:Name]message}, or without the prefix if the error has
+     * no name.
+     */
     default String namedText(Object... arguments) {
         String name = form().name();
         return name.isEmpty() ? text(arguments) : "[PD:" + name + "]" + text(arguments);
     }
 
-    /** A gRPC status with the bare text. */
+    /** Returns a gRPC status whose description is {@link #text}. */
     default Status status(Object... arguments) {
         return grpcCode().toStatus().withDescription(text(arguments));
     }
 
-    /** A gRPC status with the named text, as PD's normalised errors travel. */
+    /**
+     * Returns a gRPC status whose description is {@link #namedText}, like PD's normalized errors.
+     */
     default Status namedStatus(Object... arguments) {
         return grpcCode().toStatus().withDescription(namedText(arguments));
     }

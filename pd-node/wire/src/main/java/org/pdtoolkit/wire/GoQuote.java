@@ -1,6 +1,6 @@
 package org.pdtoolkit.wire;
 
-/** Texts in double quotes, with the escapes of Go's {@code strconv.Quote}. */
+/** Quotes strings like Go's {@code strconv.Quote}. */
 public final class GoQuote {
     private static final int PRINTABLE_FIRST = 0x20;
     private static final int ASCII_LAST = 0x7e;
@@ -8,12 +8,12 @@ public final class GoQuote {
 
     private GoQuote() {}
 
-    /** As {@code %q}: what can be printed stays. */
+    /** Quotes like {@code %q}, which leaves printable characters unescaped. */
     public static String of(String text) {
         return quoted(text, false);
     }
 
-    /** As {@code %+q}: nothing but ASCII is left. */
+    /** Quotes like {@code %+q}, which escapes all non-ASCII characters. */
     public static String ascii(String text) {
         return quoted(text, true);
     }

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Messages as Go prints them in one line, for the errors in which PD quotes them: {@code id:2
- * region_epoch:<conf_ver:1 version:1 > }. Fields stand in the order of the proto file, and every
- * one has a blank behind it.
+ * Formats protobuf messages in Go's compact text format, which PD uses in error messages: {@code
+ * id:2 region_epoch:<conf_ver:1 version:1 > }. Fields appear in declaration order, each followed by
+ * a space.
  *
  * <p>Source: {@code CompactTextString} of github.com/gogo/protobuf.
  */
@@ -26,7 +26,7 @@ public final class GoText {
         return text.toString();
     }
 
-    /** As {@link #of}, without the blank at the end. */
+    /** Formats like {@link #of}, without the trailing space. */
     public static String trimmed(Message message) {
         return of(message).strip();
     }

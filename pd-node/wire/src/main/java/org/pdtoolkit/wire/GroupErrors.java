@@ -3,8 +3,8 @@ package org.pdtoolkit.wire;
 import io.grpc.Status;
 
 /**
- * Errors about groups of regions that belong together, and of keyspaces that share an outside
- * service. Rows as those of {@link ErrorCatalogue}.
+ * Catalogue of errors about affinity groups and meta-service groups. See {@link ErrorCatalogue} for
+ * the conventions.
  */
 public enum GroupErrors implements ErrorRow {
     AFFINITY_CONTENT(
@@ -22,12 +22,12 @@ public enum GroupErrors implements ErrorRow {
             "PD-2003",
             refused("affinity:ErrEmptyRequest", 400),
             "%s",
-            "name the groups that the request is about"),
+            "specify at least one affinity group"),
     AFFINITY_BOTH(
             "PD-2004",
             refused("affinity:ErrAffinityGroupConflict", 400),
             "affinity group %s cannot appear in both add and remove operations in the same request",
-            "send two requests"),
+            "add and remove in separate requests"),
     AFFINITY_UNKNOWN(
             "PD-2005",
             refused("affinity:ErrAffinityGroupNotFound", 404),
@@ -41,7 +41,10 @@ public enum GroupErrors implements ErrorRow {
 
     META_UNKNOWN("PD-2011", refused("", 404), "unknown meta-service group", Hints.META),
     META_COUNT(
-            "PD-2012", refused("", 400), "assignment count must be non-negative", "send 0 or more"),
+            "PD-2012",
+            refused("", 400),
+            "assignment count must be non-negative",
+            "send a count of 0 or more"),
     META_DISABLED(
             "PD-2013",
             refused("", 500),
@@ -51,7 +54,7 @@ public enum GroupErrors implements ErrorRow {
             "PD-2014",
             refused("", 400),
             "cannot delete meta-service group with assigned keyspaces: %s",
-            "give the keyspaces another meta_service_group_id first"),
+            "assign the keyspaces another meta_service_group_id first"),
     META_INVALID("PD-2015", refused("", 400), "%s", "send group ids with their addresses");
 
     private final ErrorCells cells;
@@ -70,7 +73,7 @@ public enum GroupErrors implements ErrorRow {
     }
 
     private static final class Hints {
-        static final String AFFINITY = "GET /pd/api/v2/affinity-groups lists them";
-        static final String META = "GET /pd/api/v2/meta-service-groups lists them";
+        static final String AFFINITY = "list the groups with GET /pd/api/v2/affinity-groups";
+        static final String META = "list the groups with GET /pd/api/v2/meta-service-groups";
     }
 }

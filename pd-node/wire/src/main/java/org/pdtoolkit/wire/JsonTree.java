@@ -19,8 +19,9 @@ import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * JSON as plain values: {@code Map<String, Object>} in the order of the text, {@code List<Object>},
- * {@code String}, {@code Boolean}, {@code Long}, {@code BigInteger}, {@code BigDecimal}, null.
+ * Converts between JSON and plain Java values: {@code Map<String, Object>} in document order,
+ * {@code List<Object>}, {@code String}, {@code Boolean}, {@code Long}, {@code BigInteger}, {@code
+ * BigDecimal} and null.
  */
 public final class JsonTree {
     private static final int DEPTH_MAX = 64;
@@ -30,7 +31,7 @@ public final class JsonTree {
             factory(StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
     private static final JsonFactory REQUEST_FACTORY = factory(REQUEST_STRING_CHARS_MAX);
 
-    /** A request body exceeds a limit. The message is meant for the client. */
+    /** Thrown if a request body exceeds a limit. The message is meant for the client. */
     public static final class LimitException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -59,7 +60,9 @@ public final class JsonTree {
     }
 
     /**
-     * @throws IllegalArgumentException it is not one JSON value
+     * Parses stored JSON.
+     *
+     * @throws IllegalArgumentException if the input is not exactly one JSON value
      */
     public static Object parse(Bytes json) {
         return parse(json.toArray(), false);
@@ -77,7 +80,7 @@ public final class JsonTree {
             return parse(body, true);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof StreamConstraintsException limit) {
-                // Jackson's message ends with the name of its own setting.
+                // Strip the name of Jackson's setting from the end of its message.
                 throw new LimitException(
                         "json: " + limit.getOriginalMessage().replaceAll(", from `.*`", ""));
             }
@@ -154,7 +157,7 @@ public final class JsonTree {
         return parser.getDecimalValue();
     }
 
-    /** Refuses a request with a number that Go cannot read into a {@code float64}. */
+    /** Rejects a request with a number that overflows Go's {@code float64}. */
     private Number finite(Number number) throws IOException {
         if (request && Double.isInfinite(number.doubleValue())) {
             throw new LimitException(
@@ -166,7 +169,7 @@ public final class JsonTree {
     }
 
     /**
-     * Without blanks. A {@code Double} without a fraction is written as Go does, without a point.
+     * Encodes a value without whitespace. As in Go, a whole {@code Double} has no decimal point.
      */
     public static Bytes encode(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);

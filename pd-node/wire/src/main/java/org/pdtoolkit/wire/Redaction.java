@@ -5,7 +5,7 @@ package org.pdtoolkit.wire;
  * log statement that may contain user data passes that part through {@link #redact}.
  */
 public enum Redaction {
-    /** Logged as it is. */
+    /** Logged unchanged. */
     OFF,
     /** Replaced by a question mark. */
     ON,
@@ -24,12 +24,12 @@ public enum Redaction {
         return current;
     }
 
-    /** Returns user data in the form in which this process logs it. */
+    /** Redacts user data according to the mode of this process. */
     public static String redact(Object data) {
         return current.apply(String.valueOf(data));
     }
 
-    /** Returns user data in the form of this mode. */
+    /** Redacts user data according to this mode. */
     public String apply(String data) {
         return switch (this) {
             case OFF -> data;

@@ -1,8 +1,8 @@
 package org.pdtoolkit.wire;
 
 /**
- * A row of the catalogue on its way to the client. What gRPC and HTTP share throws it; either
- * answers in its own form.
+ * Carries a catalogue error to the client. Code shared by gRPC and HTTP throws it, and each adapter
+ * converts it to its own response format.
  */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class Refusal extends RuntimeException {
     private final transient ErrorRow row;
 
     public Refusal(ErrorRow row, Object... arguments) {
-        // No stack trace: refusals are ordinary answers.
+        // No stack trace, because this is an expected outcome and not a bug.
         super(row.namedText(arguments), null, false, false);
         this.row = row;
     }

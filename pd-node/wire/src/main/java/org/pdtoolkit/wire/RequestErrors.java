@@ -3,25 +3,29 @@ package org.pdtoolkit.wire;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
- * Errors in HTTP requests by which people look at the cluster and steer it: rows as those of {@link
- * ErrorCatalogue}. Some texts have two rows, as PD answers them with two statuses.
+ * Catalogue of errors of the HTTP admin API. Some messages have two entries, because PD returns
+ * them with two different statuses. See {@link ErrorCatalogue} for the conventions.
  */
 public enum RequestErrors implements ErrorRow {
-    // Requests in general.
+    // General request errors.
     NUMBER(
             "PD-1901",
             refused(400),
             "strconv.%s: parsing \"%s\": %s",
-            "send a whole number, or true and false where a switch is asked for"),
-    URL("PD-1902", refused(400), "invalid URL escape \"%s\"", "write % as %25 in paths"),
-    QUERY_MISSING("PD-1903", refused(400), "need query parameters", "send id or action"),
+            "send an integer, or true or false for a boolean parameter"),
+    URL("PD-1902", refused(400), "invalid URL escape \"%s\"", "encode % as %25 in paths"),
+    QUERY_MISSING(
+            "PD-1903",
+            refused(400),
+            "need query parameters",
+            "send the query parameter id or action"),
 
     // Unsafe recovery.
     RECOVERY_RUNNING(
             "PD-1970",
             refused(500).named("unsaferecovery:ErrUnsafeRecoveryIsRunning"),
             "unsafe recovery is running",
-            "let it end, or abort it"),
+            "wait until the recovery finishes, or abort it"),
     RECOVERY_NOT_RUNNING(
             "PD-1971",
             refused(400).named(Hints.RECOVERY),
@@ -31,7 +35,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1972",
             refused(500).named(Hints.RECOVERY),
             "invalid input no store specified",
-            "name the stores that never come back"),
+            "specify the stores that have failed permanently"),
     RECOVERY_STORE_UNKNOWN(
             "PD-1973",
             refused(500).named(Hints.RECOVERY),
@@ -41,12 +45,19 @@ public enum RequestErrors implements ErrorRow {
             "PD-1974",
             refused(500).named(Hints.RECOVERY),
             "invalid input store %s is up and connected",
-            "only stores that are gone for good can be given up: stop it first"),
+            "unsafe recovery removes only permanently failed stores: stop the store first"),
     RECOVERY_STORES(
-            "PD-1975", refused(400), "Store ids are invalid", "send a list of whole numbers"),
-    RECOVERY_OPTION("PD-1976", refused(400), "%s is invalid", "send whole seconds, or a switch"),
+            "PD-1975", refused(400), "Store ids are invalid", "send a list of integer store ids"),
+    RECOVERY_OPTION(
+            "PD-1976",
+            refused(400),
+            "%s is invalid",
+            "send a timeout as whole seconds, and a flag as true or false"),
     RECOVERY_OPTION_TWICE(
-            "PD-1977", refused(400), "%s is specified multiple times", "use one of its names"),
+            "PD-1977",
+            refused(400),
+            "%s is specified multiple times",
+            "use only one spelling of the option"),
 
     // Stores.
     STORE_UNKNOWN(
@@ -63,12 +74,12 @@ public enum RequestErrors implements ErrorRow {
             "PD-1906",
             refused(410).named("core:ErrStoreRemoved"),
             "store %s has been removed",
-            "a removed store never comes back: start it anew with an empty data directory"),
+            "a removed store cannot rejoin: restart it with an empty data directory"),
     STORE_DESTROYED(
             "PD-1907",
             refused(400).named("core:ErrStoreDestroyed"),
             "store %s has been physically destroyed",
-            "it was given up with force: it cannot come back"),
+            "the store was deleted with force and cannot rejoin"),
     STORES_NOT_ENOUGH(
             "PD-1908",
             refused(400).named("core:ErrStoresNotEnough"),
@@ -78,7 +89,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1909",
             refused(400).named("core:ErrNoStoreForRegionLeader"),
             "can not remove store %s since there are no extra up store to store the leader",
-            "another store must be allowed to lead: look at the evict-leader scheduler"),
+            "no other store accepts leaders: check the evict-leader-scheduler"),
     STORE_INVALID_ID(
             "PD-1910",
             refused(500).named("cluster:ErrInvalidStoreID"),
@@ -104,52 +115,48 @@ public enum RequestErrors implements ErrorRow {
             "PD-1915",
             refused(500),
             "failed stores: %s",
-            "regions still have peers there: wait until they have been replaced"),
+            "these stores still have peers: wait until the peers are replaced"),
     LABEL_RESERVED(
             "PD-1916",
             refused(400),
             "label key \"%s\" is reserved",
-            "the store itself sets this label"),
+            "only the store itself can set this label"),
     LABEL_FIXED(
             "PD-1917",
             refused(400),
             "can't modify label key \"%s\"",
-            "the store itself sets this label"),
+            "only the store itself can set this label"),
     LABEL_MISSING(
             "PD-1918",
             refused(500),
             "the label key %s does not exist",
-            "the store call shows the labels"),
+            "list the store's labels with 'pdctl store'"),
     WEIGHT_UNSET(
             "PD-1919", refused(400), "%s weight unset", "send both weights: leader and region"),
-    WEIGHT_BAD(
-            "PD-1920",
-            refused(400),
-            "bad format %s weight",
-            "a weight is a number that is not negative"),
+    WEIGHT_BAD("PD-1920", refused(400), "bad format %s weight", "send a non-negative number"),
     TTL_DEPRECATED(
             "PD-1921",
             refused(400),
             "ttlSecond is deprecated",
-            "set the limit without a time, and set it back later"),
+            "set the limit without ttlSecond, and restore it later"),
     LIMIT_VERSION(
             "PD-1922",
             refused(400),
             "current store limit version:%s not support %s limit",
-            "these limits belong to store-limit-version v1"),
-    RATE_UNSET("PD-1923", refused(400), "rate unset", "send rate: so many peers a minute"),
+            "these limits require store-limit-version v1"),
+    RATE_UNSET("PD-1923", refused(400), "rate unset", "send rate in peers per minute"),
     RATE_BAD(
             "PD-1924",
             refused(400),
             "invalid rate which should be larger than 0",
-            "send rate: so many peers a minute"),
+            "send rate in peers per minute"),
     TYPE_BAD("PD-1925", refused(400), "bad format type", "the types are add-peer and remove-peer"),
     TYPE_UNKNOWN("PD-1926", refused(400), "unknown type", "the types are add-peer and remove-peer"),
     PROGRESS_MISSING(
             "PD-1927",
             refused(404).named("progress:ErrProgressNotFound"),
             "no progress found for %s",
-            "only stores that prepare or are being removed have one"),
+            "only stores that are preparing or being removed report progress"),
 
     // Regions.
     REGION_UNKNOWN(
@@ -166,7 +173,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1930",
             refused(400).named("region:ErrRegionInvalidID"),
             "invalid region id",
-            "a region id is a whole number"),
+            "send the region id as an integer"),
     REGION_KEY(
             "PD-1931",
             refused(400).named("placement:ErrKeyFormat"),
@@ -189,8 +196,7 @@ public enum RequestErrors implements ErrorRow {
             refused(500).named("hex:ErrHexDecodingString"),
             "decode string %s error",
             Hints.HEX),
-    SPLIT_KEYS(
-            "PD-1937", refused(400), "%s", "send split_keys: a list of keys in hexadecimal form"),
+    SPLIT_KEYS("PD-1937", refused(400), "%s", "send split_keys as a list of hex-encoded keys"),
     REGIONS_ID(
             "PD-1938",
             refused(500),
@@ -198,26 +204,29 @@ public enum RequestErrors implements ErrorRow {
             "send a list of region ids, or start_key and end_key"),
 
     REGION_IDS(
-            "PD-1969", refused(400), "region_ids is invalid", "send region_ids: a list of numbers"),
+            "PD-1969",
+            refused(400),
+            "region_ids is invalid",
+            "send region_ids as a list of integers"),
 
     // Operators.
     OPERATOR_FIELD(
-            "PD-1939", refused(400), "%s", "send the names and numbers that the operator needs"),
+            "PD-1939", refused(400), "%s", "send the operator's name and all of its arguments"),
     OPERATOR_NOT_FOUND(
             "PD-1940",
             refused(500).named("operator:ErrOperatorNotFound"),
             "operator not found",
-            "the list of operators shows the regions that have one"),
+            "list the running operators with 'pdctl operator show'"),
     OPERATOR_EXISTS(
             "PD-1941",
             refused(500).named("operator:ErrAddOperator"),
             "failed to add operator, maybe already have one",
-            "the region has an operator already: cancel it or wait"),
+            "the region already has an operator: cancel it or wait"),
     STORE_UNHEALTHY(
             "PD-1942",
             refused(500).named("core:ErrStoreUnhealthy"),
             "store %s is unhealthy",
-            "it has been silent for ten minutes: choose another one"),
+            "the store has sent no heartbeat for ten minutes: choose another store"),
     STORE_REMOVED(
             "PD-1943",
             refused(500).named("core:ErrStoreRemoved"),
@@ -228,12 +237,12 @@ public enum RequestErrors implements ErrorRow {
             "PD-1945",
             refused(500),
             "region already has peer in store %s",
-            "choose a store without one"),
+            "choose a store that has no peer of this region"),
     ROLES_MISSING(
             "PD-1946",
             refused(500),
             "transfer region without peer role is not supported when placement rules enabled",
-            "send peer_roles too: one for each store"),
+            "also send peer_roles, with one role per store"),
     REGION_ABNORMAL(
             "PD-1947",
             refused(500).named("region:ErrRegionAbnormalPeer"),
@@ -243,7 +252,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1948",
             refused(500).named("region:ErrRegionNotAdjacent"),
             "two regions are not adjacent",
-            "only neighbours can be merged"),
+            "only adjacent regions can be merged"),
     SPLIT_POLICY(
             "PD-1949",
             refused(500),
@@ -254,7 +263,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1951",
             refused(500),
             "region %s is a hot region",
-            "it stays where it is until its load is less"),
+            "retry when the region is no longer hot"),
 
     // Checkers and schedulers.
     CHECKER_UNKNOWN(
@@ -262,36 +271,40 @@ public enum RequestErrors implements ErrorRow {
             refused(500).named("checker:ErrCheckerNotFound"),
             "checker not found",
             "the checkers are learner, replica, rule, split, merge and joint-state"),
-    PAUSE_MISSING("PD-1953", refused(400), "missing pause time", "send delay: seconds; 0 resumes"),
+    PAUSE_MISSING(
+            "PD-1953", refused(400), "missing pause time", "send delay in seconds; 0 resumes"),
     PAUSE_NEGATIVE(
-            "PD-1954", refused(400), "delay cannot be negative", "send delay: seconds; 0 resumes"),
+            "PD-1954",
+            refused(400),
+            "delay cannot be negative",
+            "send delay in seconds; 0 resumes"),
     SCHEDULER_FIELD(
-            "PD-1955", refused(400), "%s", "send the name of the scheduler and what it needs"),
+            "PD-1955", refused(400), "%s", "send the scheduler's name and all of its arguments"),
     OPTION_MISSING(
             "PD-1978",
             refused(400).named("apiutil:ErrOptionNotExist"),
             "the option %s does not exist",
-            "send it as a text"),
+            "send the option as a string"),
     OPTION_TYPE(
             "PD-1979",
             refused(400).named("apiutil:ErrOptionTypeInvalid"),
             "the type of option %s is invalid",
-            "send it as a text"),
+            "send the option as a string"),
     KEY_RANGES(
             "PD-1980",
             refused(400).named("common:ErrInvalidArgument"),
             "invalid argument for %s: %s",
-            "send as many keys in start-key as in end-key, with commas between them"),
+            "send the same number of comma-separated keys in start-key and end-key"),
     SCHEDULER_RUNNING(
             "PD-1956",
             refused(400),
             "%s is running, please remove it first",
-            "the two schedulers exclude each other"),
+            "the two schedulers cannot run at the same time"),
     SCHEDULER_UNDIAGNOSABLE(
             "PD-1957",
             refused(500).named("diagnostic:ErrSchedulerUndiagnosable"),
             "%s hasn't supported diagnostic",
-            "the balance schedulers of leaders and regions can be asked"),
+            "diagnostics are available for balance-leader-scheduler and balance-region-scheduler"),
     DIAGNOSTIC_DISABLED(
             "PD-1958",
             refused(500).named("diagnostic:ErrDiagnosticDisabled"),
@@ -308,31 +321,31 @@ public enum RequestErrors implements ErrorRow {
             "PD-1960",
             refused(404).named("placement:ErrRuleNotFound"),
             "rule not found",
-            "the list of rules shows groups and ids"),
+            "list the placement rules to check the group and id"),
     RULE_GROUP_DIFFERS(
             "PD-1961",
             refused(400),
             "group id %s does not match request URI %s",
-            "name the same group in the path and in the body"),
+            "use the same group id in the path and in the body"),
     REGEXP("PD-1962", refused(500), "error parsing regexp: %s", "correct the regular expression"),
     LABEL_RULE_UNKNOWN(
             "PD-1963",
             refused(404).named("region:ErrRegionRuleNotFound"),
             "region label rule not found for id %s",
-            "the list of label rules shows the ids"),
+            "list the region label rules to check the id"),
     KEYSPACE_NOT_THERE(
             "PD-1964",
             refused(400).named("keyspace:ErrKeyspaceNotFound"),
             "keyspace does not exist",
-            "the list of keyspaces shows the ids"),
+            "list the keyspaces with 'pdctl keyspace list'"),
 
-    // Restoring a cluster.
-    RESTORE_VALUE("PD-1965", refused(400), "invalid %s value", "send tso as a text of digits"),
+    // Cluster restore.
+    RESTORE_VALUE("PD-1965", refused(400), "invalid %s value", "send tso as a decimal string"),
     TIMESTAMP(
             "PD-1966",
             refused(403).named("tso:ErrResetUserTimestamp"),
             "reset user timestamp failed, the specified ts is %s",
-            "force-use-larger takes any larger timestamp and passes over smaller ones"),
+            "set force-use-larger to accept any larger timestamp and ignore a smaller one"),
     REGION_NOT_CACHED(
             "PD-1967", refused(400), "failed to get target region from cache", Hints.REGIONS),
     REGIONS_EMPTY(
@@ -355,8 +368,8 @@ public enum RequestErrors implements ErrorRow {
 
     private static final class Hints {
         static final String RECOVERY = "unsaferecovery:ErrUnsafeRecoveryInvalidInput";
-        static final String STORES = "the stores call lists the ids";
-        static final String REGIONS = "the regions call lists the ids";
-        static final String HEX = "write keys in hexadecimal form, two digits a byte";
+        static final String STORES = "list the store ids with 'pdctl store'";
+        static final String REGIONS = "list the region ids with 'pdctl region'";
+        static final String HEX = "encode keys in hex, two digits per byte";
     }
 }

@@ -1,9 +1,9 @@
 /**
- * What travels between this project and its clients: messages and stubs generated from {@code
- * src/main/proto}, the catalogue of every error they can meet, and the versions the node announces.
+ * The wire contract with clients: messages and stubs generated from {@code src/main/proto}, the
+ * error catalogues, the reported versions, and Go-compatible value formats.
  *
- * <p>Start with {@link org.pdtoolkit.wire.ErrorCatalogue}. May import protobuf and gRPC only; knows
- * neither raft, kv nor placement. Generated packages are named after the proto package: {@code
- * org.pdtoolkit.wire.pdpb}, {@code .metapb}, {@code .meta_storagepb} and what they refer to.
+ * <p>Start with {@link org.pdtoolkit.wire.ErrorCatalogue}. This package must not depend on raft, kv
+ * or placement. Generated packages are named after their proto package, such as {@code
+ * org.pdtoolkit.wire.pdpb} and {@code org.pdtoolkit.wire.metapb}.
  */
 package org.pdtoolkit.wire;

@@ -36,7 +36,7 @@ class ErrorCatalogueTest {
         assertTrue(row.httpStatus() >= 400 && row.httpStatus() < 600);
     }
 
-    // The table of PD or etcd: every text that a client may compare, with its statuses.
+    // etcd.tsv lists every etcd error message that a client may compare, with its statuses.
     @ParameterizedTest
     @CsvFileSource(
             resources = "/errors/etcd.tsv",
@@ -74,7 +74,7 @@ class ErrorCatalogueTest {
         }
     }
 
-    // Words that clients of PD or etcd compare; see the "frozen strings" of the wire pages.
+    // PD and etcd clients match on these messages, so they must not change.
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

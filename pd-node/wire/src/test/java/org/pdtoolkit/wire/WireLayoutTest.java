@@ -44,11 +44,14 @@ import org.pdtoolkit.wire.resource_manager.ResourceManagerOuterClass;
 import org.pdtoolkit.wire.v3electionpb.V3Electionpb;
 import org.pdtoolkit.wire.v3lockpb.V3Lockpb;
 
-/** Compares the generated descriptors with the tables of PD or etcd, in both directions. */
+/**
+ * Checks that the generated descriptors match the recorded layouts of PD and etcd, with nothing
+ * missing or added.
+ */
 class WireLayoutTest {
     private static final Map<String, FileDescriptor> FILES = files();
 
-    /** One line of a table. */
+    /** One row of a layout table. */
     record Row(
             String kind,
             String name,
