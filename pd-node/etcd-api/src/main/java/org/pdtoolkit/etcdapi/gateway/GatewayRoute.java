@@ -20,17 +20,17 @@ import org.pdtoolkit.wire.v3electionpb.ElectionGrpc;
 import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 
 /**
- * One path of the JSON gateway and the call it stands for. Every path takes POST, and the body is
- * the whole request.
+ * Maps a path of the JSON gateway to its gRPC method. Every path takes POST, with the whole request
+ * in the body.
  *
  * <p>Source: etcd's {@code api/etcdserverpb/rpc.proto}.
  */
 public record GatewayRoute(
         String path, MethodDescriptor<? extends Message, ? extends Message> method) {
-    /** More than the answer to the deepest transaction that can be asked for. */
+    /** Exceeds the nesting of the response to the deepest transaction that the gateway accepts. */
     private static final int ANSWER_DEPTH_MAX = 1_000;
 
-    /** Every path of the gateway begins so. */
+    /** The prefix of all gateway paths. */
     public static final String PREFIX = "/v3/";
 
     public static final List<GatewayRoute> ROUTES =
@@ -102,7 +102,10 @@ public record GatewayRoute(
     private static final Map<String, GatewayRoute> BY_PATH =
             ROUTES.stream().collect(Collectors.toMap(GatewayRoute::path, Function.identity()));
 
-    /** Transactions nest; whatever was done has to be told. */
+    /**
+     * Returns the Txn method with a higher recursion limit, so that the response to an applied
+     * nested transaction can always be parsed.
+     */
     private static MethodDescriptor<TxnRequest, TxnResponse> txn() {
         return KVGrpc.getTxnMethod().toBuilder()
                 .setResponseMarshaller(
@@ -111,7 +114,7 @@ public record GatewayRoute(
                 .build();
     }
 
-    /** The route of a path, which must match to the letter. */
+    /** Returns the route whose path matches exactly. */
     public static Optional<GatewayRoute> find(String path) {
         return Optional.ofNullable(BY_PATH.get(path));
     }

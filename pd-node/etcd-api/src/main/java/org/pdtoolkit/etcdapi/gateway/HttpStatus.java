@@ -2,7 +2,7 @@ package org.pdtoolkit.etcdapi.gateway;
 
 import io.grpc.Status;
 
-/** What a gRPC code is over HTTP. */
+/** Maps gRPC status codes to HTTP status codes. */
 public final class HttpStatus {
     private HttpStatus() {}
 

@@ -21,13 +21,13 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Answers JSON requests by gRPC calls, see {@link GatewayRoute}.
+ * Serves JSON requests by calling the gRPC methods in {@link GatewayRoute}.
  *
- * <p>The call ends when the client goes away. A call that answers with a stream becomes one JSON
- * object a line, {@code {"result":…}}, and a last one {@code {"error":…}} if it fails after it
- * began.
+ * <p>The call is cancelled if the client disconnects. A streaming response has one {@code
+ * {"result":…}} object per line, and a final {@code {"error":…}} if the call fails after it has
+ * started.
  *
- * <p>Thread: any; translation and answers run on the executor.
+ * <p>Thread-safe. Requests and responses are converted on the executor.
  */
 public final class JsonGateway implements HttpHandler {
     static final String JSON = "application/json";
@@ -37,15 +37,17 @@ public final class JsonGateway implements HttpHandler {
 
     private static final String AUTHORIZATION = "authorization";
 
-    /** Fields with this prefix become metadata of the call, without it. */
+    /** Headers with this prefix become gRPC metadata, with the prefix removed. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
     private final Channel services;
     private final Executor executor;
 
     /**
-     * @param services where the calls go
-     * @param executor translates requests: large ones take longer than a network loop may
+     * Creates a gateway.
+     *
+     * @param services the channel to the gRPC services
+     * @param executor converts requests, because large ones would block an event loop for too long
      */
     public JsonGateway(Channel services, Executor executor) {
         this.services = services;
@@ -68,7 +70,10 @@ public final class JsonGateway implements HttpHandler {
         return reply.thenApply(answer -> isGone(call) ? GIVEN_UP : answer);
     }
 
-    /** As in etcd, a client that sends no more wants no answer either, though it may be ready. */
+    /**
+     * Returns whether the client closed its side. As in etcd, that cancels the request even if the
+     * response is ready.
+     */
     private static boolean isGone(HttpCall call) {
         return call.gone().toCompletableFuture().isDone();
     }
@@ -90,7 +95,7 @@ public final class JsonGateway implements HttpHandler {
             onward.request(1);
             requests.forEach(onward::sendMessage);
             onward.halfClose();
-            // Last: a call that is cancelled takes no more messages.
+            // Register this last, because sending on a cancelled call throws.
             call.gone().thenRun(() -> onward.cancel("context canceled", null));
         } catch (BadBodyException e) {
             reply.complete(failure(ErrorCatalogue.BAD_JSON.status(e.getMessage())));
@@ -112,7 +117,7 @@ public final class JsonGateway implements HttpHandler {
         return metadata;
     }
 
-    /** What cannot be metadata is left out. */
+    /** Adds a metadata entry, unless its name or value is not valid ASCII metadata. */
     private static void put(Metadata metadata, String name, String value) {
         boolean printable = value.chars().allMatch(c -> c >= ' ' && c <= '~');
         boolean text = !name.isEmpty() && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX);

@@ -20,16 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages as JSON: names as in the proto, bytes in base64, 64-bit numbers as texts, enums by name,
- * default values left out. On the way in an enum may be a number too, names in camel case are
- * taken, and what is unknown is ignored.
+ * Converts protobuf messages to and from JSON: proto field names, bytes in base64, 64-bit integers
+ * as strings, enums by name, and default values omitted. The parser also accepts enum numbers and
+ * camelCase names, and ignores unknown fields.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class JsonMessages {
     private static final int DEPTH_MAX = 200;
 
-    /** protobuf's JSON parser needs more memory per value than the client port allows for. */
+    /**
+     * protobuf's JSON parser needs more memory per value than the client port's request budget
+     * assumes.
+     */
     private static final int TOKENS_MAX = 300_000;
 
     /** The requests of a stream are all sent at once, without flow control. */
@@ -41,7 +44,7 @@ public final class JsonMessages {
                             StreamReadConstraints.builder()
                                     .maxNestingDepth(DEPTH_MAX)
                                     .maxTokenCount(TOKENS_MAX)
-                                    // The port bounds the body.
+                                    // The client port already limits the body size.
                                     .maxStringLength(Integer.MAX_VALUE)
                                     .build())
                     .build();
@@ -51,7 +54,7 @@ public final class JsonMessages {
 
     private JsonMessages() {}
 
-    /** A body that is no JSON of this message; the text says where. */
+    /** Thrown if a body is not valid JSON for the request type. */
     public static final class BadBodyException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -61,8 +64,8 @@ public final class JsonMessages {
     }
 
     /**
-     * The first JSON value of a body as the request of a call. What follows is ignored, as in etcd;
-     * an empty body is the empty message.
+     * Parses the first JSON value of a body as the request. As in etcd, trailing data is ignored,
+     * and an empty body is the empty message.
      */
     public static <T extends Message> T first(MethodDescriptor<T, ?> method, byte[] body)
             throws BadBodyException {
@@ -70,7 +73,7 @@ public final class JsonMessages {
         return values.isEmpty() ? prototype(method) : parse(prototype(method), values.get(0));
     }
 
-    /** Every JSON value of a body as a request of a call. */
+    /** Parses each JSON value of a body as one request of a stream. */
     static <T extends Message> List<T> all(MethodDescriptor<T, ?> method, byte[] body)
             throws BadBodyException {
         List<T> messages = new ArrayList<>(1);
@@ -90,7 +93,7 @@ public final class JsonMessages {
         return marshaller.getMessagePrototype();
     }
 
-    // A builder of a message builds that message.
+    // The prototype's builder builds a message of the same type.
     @SuppressWarnings("unchecked")
     private static <T extends Message> T parse(T prototype, String json) throws BadBodyException {
         Message.Builder builder = prototype.newBuilderForType();
@@ -103,8 +106,8 @@ public final class JsonMessages {
     }
 
     /**
-     * The texts of the JSON values in a body. They are copied by a strict parser, since the one of
-     * the protobuf library also takes what is no JSON.
+     * Splits a body into its JSON values. Jackson validates them on the way, because protobuf's
+     * parser also accepts invalid JSON.
      */
     private static List<String> values(byte[] body, int valuesMax) throws BadBodyException {
         List<String> values = new ArrayList<>(1);
@@ -128,11 +131,11 @@ public final class JsonMessages {
         try {
             return PRINTER.print(message);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a message without Any fields has a JSON form", e);
+            throw new IllegalStateException("cannot convert the response to JSON", e);
         }
     }
 
-    /** {@code {"code":3,"message":"…"}}. */
+    /** Formats a status as {@code {"code":3,"message":"…"}}. */
     static String print(Status status) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(128);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {

@@ -13,11 +13,11 @@ import java.util.concurrent.Executor;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * The services of the client port, callable inside the process, with the threads that translate for
- * the {@link JsonGateway}.
+ * An in-process gRPC server for the client port's services, and the thread pool of the {@link
+ * JsonGateway}.
  *
- * <p>Thread: any. A call runs on the thread that makes it, as calls of the network do on their
- * loops; its answers come on the threads here.
+ * <p>Thread-safe. A service runs on the calling thread, just as network calls run on their event
+ * loop. Responses are delivered on the pool.
  */
 public final class LocalServices implements AutoCloseable {
     private static final int THREADS = 2;
@@ -34,7 +34,7 @@ public final class LocalServices implements AutoCloseable {
 
     public static LocalServices open(
             List<BindableService> services, List<? extends ServerStreamTracer.Factory> tracers) {
-        // The queue is bounded by the connections of the port: each has one request at a time.
+        // The connection limit bounds the queue, because each connection has one request at a time.
         BackgroundPool threads = new BackgroundPool("json-gateway", THREADS, Integer.MAX_VALUE);
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
@@ -44,7 +44,7 @@ public final class LocalServices implements AutoCloseable {
         try {
             server.start();
         } catch (IOException e) {
-            throw new IllegalStateException("a new name inside the process is taken", e);
+            throw new IllegalStateException("cannot start the in-process gRPC server", e);
         }
         return new LocalServices(
                 server,

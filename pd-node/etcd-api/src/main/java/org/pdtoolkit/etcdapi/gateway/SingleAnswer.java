@@ -7,7 +7,7 @@ import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.net.port.HttpReply;
 
-/** The one message of a call, or its failure, as an HTTP answer. */
+/** Converts the response or failure of a unary call to an HTTP response. */
 final class SingleAnswer<A extends Message> extends ClientCall.Listener<A> {
     private final CompletableFuture<HttpReply> reply;
     private A message;
@@ -26,7 +26,9 @@ final class SingleAnswer<A extends Message> extends ClientCall.Listener<A> {
         if (!status.isOk()) {
             reply.complete(JsonGateway.failure(status));
         } else if (message == null) {
-            reply.complete(JsonGateway.failure(Status.INTERNAL.withDescription("no answer")));
+            reply.complete(
+                    JsonGateway.failure(
+                            Status.INTERNAL.withDescription("the call ended without a response")));
         } else {
             reply.complete(HttpReply.of(200, JsonGateway.JSON, JsonMessages.print(message)));
         }

@@ -15,12 +15,12 @@ import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 
 /**
- * The messages of a call as the lines of an HTTP answer, which begins with the first of them or
- * with the end of the call.
+ * Streams the messages of a call as the lines of an HTTP response. The response starts with the
+ * first message, or when the call closes.
  *
- * <p>A message is asked for only when the port has asked for its line; so at most one waits here.
- * Thread: the listener's methods come one at a time, the subscription's on the network loop; what
- * both touch is guarded by this object.
+ * <p>A message is requested only when the port requests a line, so at most one is buffered.
+ * Listener methods run one at a time and subscription methods run on the event loop. Shared state
+ * is guarded by this object.
  */
 final class StreamedAnswer<A extends Message> extends ClientCall.Listener<A>
         implements Flow.Publisher<List<ByteBuffer>>, Flow.Subscription {
@@ -30,7 +30,7 @@ final class StreamedAnswer<A extends Message> extends ClientCall.Listener<A>
     private final ClientCall<?, A> call;
     private final CompletableFuture<HttpReply> reply;
 
-    /** Lines that no client has asked for yet: a message, and behind it the end's. */
+    /** Lines not yet requested: at most one message, followed by the error if the call failed. */
     private final Queue<String> lines = new ArrayDeque<>();
 
     private Flow.Subscriber<? super List<ByteBuffer>> subscriber;
@@ -89,7 +89,10 @@ final class StreamedAnswer<A extends Message> extends ClientCall.Listener<A>
         call.cancel("context canceled", null);
     }
 
-    /** A line handed out may come back here as the request for the next. */
+    /**
+     * Emits the requested lines. Must be reentrant, because {@code onNext} may call {@link
+     * #request}.
+     */
     private void drain() {
         while (subscriber != null && wanted > 0 && !lines.isEmpty()) {
             wanted--;

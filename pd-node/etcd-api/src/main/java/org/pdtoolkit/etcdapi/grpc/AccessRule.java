@@ -23,11 +23,12 @@ import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 
 /**
- * Finds out who calls, and refuses what is not a matter of keys: calls for roots, and calls for a
- * caller that has logged in. The rest is decided by the store, in the name of {@link CallIdentity}.
+ * Identifies the caller, and authorizes the cluster and maintenance calls that require root or any
+ * authenticated user. The store checks all other permissions, using {@link CallIdentity}.
  *
- * <p>A token counts before the certificate's name. Source: etcd's {@code server/auth/store.go}.
- * Thread: network loops, or apply for a call that had to wait for its login.
+ * <p>A token takes precedence over the certificate's common name. Source: etcd's {@code
+ * server/auth/store.go}. Runs on the event loops, or on the apply thread if the call had to wait
+ * for its login to be applied.
  */
 final class AccessRule implements ServerInterceptor {
     private enum Who {
@@ -57,7 +58,10 @@ final class AccessRule implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
     private static final String BEARER = "Bearer ";
 
-    /** Set by a gateway, which calls with the server's own certificate: nobody's name. */
+    /**
+     * Set by a gateway, which connects with the server's certificate. That certificate does not
+     * identify the user.
+     */
     private static final Metadata.Key<String> GATEWAY = text("grpcgateway-accept");
 
     private final AuthControl auth;
@@ -65,7 +69,9 @@ final class AccessRule implements ServerInterceptor {
     private final boolean certificateNames;
 
     /**
-     * @param certificateNames whether the common name of a client's certificate is its user
+     * Creates the interceptor.
+     *
+     * @param certificateNames whether a client certificate's common name is used as the user name
      */
     AccessRule(AuthControl auth, TokenService tokens, boolean certificateNames) {
         this.auth = auth;
@@ -139,12 +145,14 @@ final class AccessRule implements ServerInterceptor {
         return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
     }
 
-    /** Common name of the client's certificate; empty if there is none. */
     private static Metadata.Key<String> text(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    /** Keeps what arrives before the call starts: a cancellation, or readiness. */
+    /**
+     * Buffers the events, such as cancellation or readiness, that arrive before the call is
+     * started.
+     */
     private static final class Delayed<Q> extends ServerCall.Listener<Q> {
         private final List<Runnable> early = new ArrayList<>();
         private ServerCall.Listener<Q> service;

@@ -15,8 +15,7 @@ import org.pdtoolkit.wire.etcdserverpb.AlarmResponse;
 import org.pdtoolkit.wire.etcdserverpb.AlarmType;
 
 /**
- * The alarm call of the Maintenance service. A caller that has logged in may look, roots may
- * change.
+ * Implements Maintenance.Alarm. Any authenticated user may list alarms; only root may change them.
  */
 final class AlarmCalls {
     private final EtcdBackend backend;
@@ -42,7 +41,7 @@ final class AlarmCalls {
         auth.requireRoot(caller);
         AlarmControl alarms = backend.alarms().as(identity);
         return switch (request.getAction()) {
-            case GET -> throw new IllegalStateException("answered before");
+            case GET -> throw new IllegalStateException("GET is handled above");
             case ACTIVATE ->
                     request.getAlarm() == AlarmType.NONE
                             ? CompletableFuture.completedFuture(List.of())
@@ -51,7 +50,7 @@ final class AlarmCalls {
                     request.getAlarm() == AlarmType.NONE
                             ? CompletableFuture.completedFuture(List.of())
                             : alarms.deactivate(request.getMemberID(), type(request.getAlarm()));
-            // etcd stops here for good.
+            // etcd crashes on an unknown action.
             case UNRECOGNIZED -> throw unknown();
         };
     }

@@ -7,14 +7,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.grpc.UnaryEnd;
 
-/** Turns what a future comes to into the end of a unary call. */
+/** Completes a unary call from a future, converting failures to etcd's statuses. */
 final class Answers {
     private Answers() {}
 
     /**
-     * Runs {@code call} and answers with what comes of it, on the thread that completes it.
+     * Runs {@code call} and sends its result to the client, on the thread that completes the
+     * future.
      *
-     * @param call may also fail by throwing
+     * @param call produces the result; may also fail by throwing
      */
     static <T, A> void send(
             StreamObserver<A> client,
@@ -29,7 +30,9 @@ final class Answers {
         client.onError(EtcdErrors.status(failure).asRuntimeException());
     }
 
-    /** An answer to a client that has gone is dropped; without this it would throw. */
+    /**
+     * Sets a cancel handler. Without one, gRPC throws when a response is sent to a cancelled call.
+     */
     private static void ignoreCancellation(StreamObserver<?> client) {
         if (client instanceof ServerCallStreamObserver<?> call) {
             call.setOnCancelHandler(() -> {});

@@ -54,8 +54,8 @@ import org.pdtoolkit.wire.etcdserverpb.AuthenticateResponse;
 import org.pdtoolkit.wire.etcdserverpb.ResponseHeader;
 
 /**
- * {@code etcdserverpb.Auth}: users, roles, permissions, logins. Changes are judged when they are
- * applied; what is only shown is judged here, behind a barrier.
+ * Implements {@code etcdserverpb.Auth}: users, roles, permissions and logins. Writes are authorized
+ * when they are applied. Reads are authorized here, after a read barrier.
  *
  * <p>Source: etcd's {@code v3rpc/auth.go}.
  */
@@ -297,8 +297,8 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * A change that needs something worked out first, which nobody gets worked out who is no root
-     * as far as this member knows.
+     * Proposes a change that needs preparation, such as hashing a password. Checks first against
+     * local state that the caller is root, so that other users cannot trigger the work.
      */
     private <T, A> void changeAfter(
             StreamObserver<A> client,
@@ -316,7 +316,9 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
                 changed -> answer.apply(headers.at(changed.storeRevision())));
     }
 
-    /** Answers from the state behind a barrier; {@code answer} refuses by throwing. */
+    /**
+     * Responds from the auth state after a read barrier. {@code answer} throws to reject the call.
+     */
     private <A> void show(StreamObserver<A> client, BiFunction<AuthView, Caller, A> answer) {
         Identity identity = CallIdentity.current();
         Answers.send(
@@ -336,7 +338,9 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
         return access.passwords().hash(password);
     }
 
-    /** A hash that the client made itself, in base 64; without any, no client can log in. */
+    /**
+     * Decodes a base64 password hash sent by the client. With an empty hash the user cannot log in.
+     */
     private static String hashGiven(String encoded) {
         try {
             return new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII);

@@ -4,8 +4,8 @@ import io.grpc.Context;
 import org.pdtoolkit.kv.Identity;
 
 /**
- * Who makes the present call; {@link AccessRule} puts it into the call's context. A task that goes
- * on with a call on another thread takes it along, or is nobody's.
+ * The caller's identity, which {@link AccessRule} stores in the gRPC context. A task that continues
+ * a call on another thread must carry the identity along, or it runs as anonymous.
  */
 final class CallIdentity {
     private static final Context.Key<Identity> KEY = Context.key("etcd-identity");
@@ -16,7 +16,7 @@ final class CallIdentity {
         return of(Context.current());
     }
 
-    /** Who makes the call of that context. */
+    /** Returns the identity in a call's context, or anonymous if there is none. */
     static Identity of(Context call) {
         Identity identity = KEY.get(call);
         return identity == null ? Identity.ANONYMOUS : identity;

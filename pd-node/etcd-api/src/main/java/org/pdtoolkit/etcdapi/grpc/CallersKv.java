@@ -13,9 +13,8 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * The store in the name of the caller that makes the present call: what the services work with. A
- * service that goes on with a call on another thread takes {@link #as} of its {@link CallIdentity}
- * along.
+ * An {@link EtcdKv} that runs each operation as the caller of the current RPC. A service that
+ * continues a call on another thread must first bind the {@link CallIdentity} with {@link #as}.
  */
 final class CallersKv implements EtcdKv {
     private final EtcdKv kv;

@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Refuses a client version that is not UTF-8; which version it is does not matter.
+ * Rejects calls whose {@code client-api-version} is not valid UTF-8. Any version is accepted.
  *
- * <p>Thread: network loops.
+ * <p>Runs on the event loops.
  */
 final class ClientVersionRule implements ServerInterceptor {
-    /** The bytes as they came: a text key would have replaced the wrong ones. */
+    /** Reads the raw bytes, because a string key would replace invalid ones. */
     private static final Metadata.Key<byte[]> VERSION =
             InternalMetadata.keyOf("client-api-version", new RawBytes());
 

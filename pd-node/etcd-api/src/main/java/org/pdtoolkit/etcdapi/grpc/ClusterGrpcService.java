@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberUpdateRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberUpdateResponse;
 
 /**
- * {@code etcdserverpb.Cluster}: the members and their changes. Source: etcd's {@code
+ * Implements {@code etcdserverpb.Cluster}: listing and changing members. Source: etcd's {@code
  * v3rpc/member.go}.
  */
 final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {

@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.v3electionpb.ProclaimResponse;
 import org.pdtoolkit.wire.v3electionpb.ResignRequest;
 import org.pdtoolkit.wire.v3electionpb.ResignResponse;
 
-/** {@code v3electionpb.Election}: one leader at a time among those who campaign. Thread: any. */
+/** Implements {@code v3electionpb.Election}: leader election among clients. Thread-safe. */
 final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
     private final LockWaiter.Tools tools;
     private final Headers headers;
@@ -134,7 +134,9 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
         return ErrorCatalogue.ETCD_ELECTION_LEADER_MISSING.status().asRuntimeException();
     }
 
-    /** An answer to a client that has gone is dropped; without this it would throw. */
+    /**
+     * Sets a cancel handler. Without one, gRPC throws when a response is sent to a cancelled call.
+     */
     private static void ignoreCancellation(StreamObserver<?> client) {
         ((ServerCallStreamObserver<?>) client).setOnCancelHandler(() -> {});
     }

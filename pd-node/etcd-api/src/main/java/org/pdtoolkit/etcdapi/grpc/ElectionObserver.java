@@ -11,21 +11,21 @@ import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.wire.v3electionpb.LeaderResponse;
 
 /**
- * One Observe stream: the holder of an election now, each value it proclaims, and then the next
- * holder, as long as the client listens. Holders that come and go meanwhile may be left out.
+ * One Observe stream. Sends the current leader of an election, each value that it proclaims, and
+ * then the next leader, until the client cancels. Short-lived leaders may be skipped.
  *
  * <pre>
- *   look --- nobody ---> wait for a put under the election --- put ---+
- *    ^ |                                                              |
- *    | +---- a holder ---> follow its key <---------------------------+
+ *   read --- no leader ---> watch for a put under the prefix --- put ---+
+ *    ^ |                                                                |
+ *    | +---- leader ---> watch its key <--------------------------------+
  *    |                        |
- *    +------- deletion -------+
+ *    +-------- delete --------+
  * </pre>
  *
- * <p>Thread: any; one watch at a time, the monitor guards which.
+ * <p>Thread-safe. One watch is open at a time, guarded by this object.
  */
 final class ElectionObserver {
-    /** Makes an answer of a holder and a store revision. */
+    /** Builds a response from the leader's key-value pair and a store revision. */
     interface Response {
         LeaderResponse of(KeyValue holder, long revision);
     }
@@ -75,7 +75,9 @@ final class ElectionObserver {
         }
     }
 
-    /** Shows a holder, and its key from {@code seen} on. */
+    /**
+     * Sends the leader to the client and watches its key for changes after revision {@code seen}.
+     */
     private void follow(KeyValue holder, long revision, long seen) {
         if (!ended) {
             client.onNext(response.of(holder, revision));
@@ -106,7 +108,10 @@ final class ElectionObserver {
         }
     }
 
-    /** Follows one watch; calls for a former one are ignored. Thread: watch. */
+    /**
+     * Listens to one watch and ignores events after that watch is replaced. Runs on the watch
+     * thread.
+     */
     private final class Follower implements WatchListener {
         private final WatchRequest request;
         private boolean over;

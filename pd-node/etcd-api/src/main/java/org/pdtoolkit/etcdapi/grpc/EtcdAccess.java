@@ -5,9 +5,9 @@ import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.TokenService;
 
 /**
- * What tells who a client is and what it may do.
+ * The components that authenticate and authorize etcd clients.
  *
- * @param certificateNames whether the common name of a client's certificate is its user
+ * @param certificateNames whether a client certificate's common name is used as the user name
  */
 public record EtcdAccess(
         AuthControl auth,

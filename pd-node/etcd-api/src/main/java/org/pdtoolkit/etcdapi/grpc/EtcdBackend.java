@@ -9,16 +9,16 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 
 /**
- * What stands behind the services.
+ * The dependencies and settings of the etcd services.
  *
- * @param clusterId of the Raft group, unsigned
- * @param requestBytesMax bound of one proposal, {@code max-request-bytes}
- * @param electionTimeout of the Raft group
- * @param requestTimeout for which this member goes on trying in a caller's place
- * @param watchProgress between two progress notifications of a watch that asks for them
- * @param quotaBytes size of the store at which writes are refused
- * @param access who clients are, and what they may do
- * @param alarms of the cluster
+ * @param clusterId unsigned id of the Raft cluster
+ * @param requestBytesMax maximum size of a proposal, {@code max-request-bytes}
+ * @param electionTimeout the Raft election timeout
+ * @param requestTimeout how long this member retries a request on a client's behalf
+ * @param watchProgress interval between progress notifications, for watches that request them
+ * @param quotaBytes store size at which writes are rejected
+ * @param access authentication and authorization
+ * @param alarms the cluster's alarms
  */
 public record EtcdBackend(
         EtcdKv kv,
@@ -34,20 +34,20 @@ public record EtcdBackend(
         EtcdAccess access,
         AlarmControl alarms) {
 
-    /** What a message may be larger than the proposal it becomes. */
+    /** Allowance by which a gRPC message may exceed the proposal size limit. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    /** Bound of one message, as etcd's servers receive it. */
+    /** Returns the maximum size of an incoming gRPC message, as in etcd. */
     int messageBytesMax() {
         return messageBytesMax(requestBytesMax);
     }
 
-    /** The same for a bound of proposals. */
+    /** Returns the maximum message size for a given proposal size limit. */
     public static int messageBytesMax(int requestBytesMax) {
         return requestBytesMax + MESSAGE_OVERHEAD_BYTES;
     }
 
-    /** Whether this member does not vote. */
+    /** Returns whether this member is a learner. */
     boolean learner() {
         long self = consensus.memberId();
         for (Member member : consensus.members()) {

@@ -13,15 +13,17 @@ import org.pdtoolkit.net.errors.ErrorRows;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Failures as statuses. The one switch from errors of the store to rows of the catalogue is {@link
- * ErrorRows#of(org.pdtoolkit.kv.KvError)}, which the HTTP pages share.
+ * Converts failures to gRPC statuses. Store errors are mapped by {@link
+ * ErrorRows#of(org.pdtoolkit.kv.KvError)}, which the HTTP endpoints also use.
  */
 final class EtcdErrors {
     private static final Logger LOG = LogManager.getLogger(EtcdErrors.class);
 
     private EtcdErrors() {}
 
-    /** The status of what a call or a future failed with. */
+    /**
+     * Returns the status for an exception. An unexpected exception is logged and becomes INTERNAL.
+     */
     static Status status(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof KvException refused) {
@@ -30,11 +32,11 @@ final class EtcdErrors {
         if (cause instanceof StatusRuntimeException refused) {
             return refused.getStatus();
         }
-        LOG.error("a call failed unexpectedly", cause);
+        LOG.error("internal error in an etcd gRPC call", cause);
         return Status.INTERNAL.withDescription(String.valueOf(cause.getMessage()));
     }
 
-    /** An error in the text form that Go clients give a status. */
+    /** Formats an error as Go clients print a gRPC status. */
     static String goText(KvError error) {
         ErrorCatalogue row = ErrorRows.of(error);
         StringBuilder code = new StringBuilder();
@@ -44,7 +46,7 @@ final class EtcdErrors {
         return "rpc error: code = " + code + " desc = " + row.text();
     }
 
-    /** Ends a call before its service sees it. */
+    /** Closes a call with an error before it reaches the service. */
     static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
         call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};

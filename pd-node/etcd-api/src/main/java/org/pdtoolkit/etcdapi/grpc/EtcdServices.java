@@ -13,13 +13,13 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * etcd's services as the client port takes them, each behind the same rules, in etcd's order: the
- * message as such, learner, client version, leader, and who may.
+ * Assembles etcd's gRPC services for the client port. Each service has the same interceptors, in
+ * etcd's order: message size and format, learner, client version, leader, and authorization.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class EtcdServices implements AutoCloseable {
-    /** Each holds a view of the whole store. */
+    /** Kept small because each thread holds a snapshot of the whole store. */
     private static final int MAINTENANCE_THREADS = 2;
 
     private static final int MAINTENANCE_QUEUE_MAX = 16;
@@ -34,8 +34,10 @@ public final class EtcdServices implements AutoCloseable {
     private final List<BindableService> services;
 
     /**
-     * @param timer runs looks at the leader; its tasks are short
-     * @param tls files of this node, with which it asks the leader
+     * Creates the services.
+     *
+     * @param timer runs short periodic tasks, such as leader checks
+     * @param tls this node's TLS files, for calls to the leader
      */
     public EtcdServices(
             EtcdBackend backend, ScheduledExecutorService timer, Optional<TlsFiles> tls) {
@@ -104,13 +106,13 @@ public final class EtcdServices implements AutoCloseable {
         return access;
     }
 
-    /** Stops the threads of its own and closes the connections to other members. */
+    /** Stops the thread pools and closes the channels to other members. */
     @Override
     public void close() {
         leader.close();
         channels.close();
         reads.close();
-        // A view must not be interrupted.
+        // Do not interrupt threads that are reading a store snapshot.
         maintenance.finish();
         passwords.close();
     }

@@ -3,7 +3,10 @@ package org.pdtoolkit.etcdapi.grpc;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.wire.etcdserverpb.ResponseHeader;
 
-/** Response headers: cluster, answering member, Raft term and, where it belongs, a revision. */
+/**
+ * Builds response headers with the cluster id, member id, Raft term and, where applicable, a
+ * revision.
+ */
 final class Headers {
     private final long clusterId;
     private final Consensus consensus;
@@ -13,17 +16,17 @@ final class Headers {
         this.consensus = consensus;
     }
 
-    /** With the store revision that the answer saw or made. */
+    /** Returns a header with the store revision that the request read or created. */
     ResponseHeader at(long revision) {
         return filled().setRevision(revision).build();
     }
 
-    /** Of an answer that does not speak of the store. */
+    /** Returns a header for a response that is not about the key-value store. */
     ResponseHeader withoutRevision() {
         return filled().build();
     }
 
-    /** Of an answer inside a transaction: the revision alone. */
+    /** Returns the header of a response nested in a transaction, which has only the revision. */
     static ResponseHeader inner(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }

@@ -27,14 +27,14 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 
 /**
- * {@code etcdserverpb.KV}: ranges, puts, deletions, transactions, compaction.
+ * Implements {@code etcdserverpb.KV}: ranges, puts, deletes, transactions and compaction.
  *
  * <p>Source: etcd's {@code v3rpc/key.go}.
  */
 final class KvGrpcService extends KVGrpc.KVImplBase {
     /**
-     * How deep messages may nest. A transaction takes two levels; 129 of them must still be read,
-     * to be refused in etcd's words, and the reader's stack bounds it above.
+     * Maximum message nesting. A transaction uses two levels, and 129 nested transactions must
+     * still parse so that they get etcd's error. The parser's stack size sets the upper bound.
      */
     private static final int MESSAGE_DEPTH_MAX = 1_000;
 
@@ -43,9 +43,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
     private final Headers headers;
     private final int chunkBytes;
 
-    /**
-     * @param chunkBytes size that the chunks of a streamed range come near to
-     */
+    /** Creates the service. {@code chunkBytes} is the target size of a RangeStream chunk. */
     KvGrpcService(EtcdKv kv, ReadPool reads, Headers headers, int chunkBytes) {
         this.kv = kv;
         this.reads = reads;
@@ -53,7 +51,10 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
         this.chunkBytes = chunkBytes;
     }
 
-    /** The service with a reader for transactions that nest deeper than protobuf allows. */
+    /**
+     * Returns the service definition, with a Txn parser that allows deeper nesting than protobuf's
+     * default.
+     */
     ServerServiceDefinition definition() {
         ServerServiceDefinition generated = bindService();
         MethodDescriptor<TxnRequest, TxnResponse> txn =
@@ -106,7 +107,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
             return;
         }
         if (whole.sortTarget() != Op.SortTarget.KEY) {
-            // The first pair of another order is known when all are.
+            // Sorting by another field needs all pairs, so send a single chunk.
             Answers.send(
                     client,
                     () -> reads.range(whole),

@@ -18,10 +18,10 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /**
- * Requests of the KV service as operations of the store.
+ * Converts KV requests to store operations.
  *
- * <p>What the store's own types cannot say is refused or resolved here: unknown enum numbers and
- * operations with nothing set. Thread: any; no state.
+ * <p>Input that the store's types cannot represent, such as unknown enum numbers and empty
+ * operations, is rejected or resolved here. Stateless and thread-safe.
  */
 final class KvRequests {
     private static final long NEVER_A_VERSION = -1;
@@ -29,6 +29,8 @@ final class KvRequests {
     private KvRequests() {}
 
     /**
+     * Converts a range request.
+     *
      * @throws io.grpc.StatusRuntimeException for an unknown sort order or target
      */
     static Op.Range range(RangeRequest request) {
@@ -62,8 +64,10 @@ final class KvRequests {
     }
 
     /**
+     * Converts a transaction.
+     *
      * @throws io.grpc.StatusRuntimeException for an unknown sort order or target
-     * @throws KvException KEY_NOT_FOUND for an operation with nothing set
+     * @throws KvException KEY_NOT_FOUND for an empty operation
      */
     static Op.Txn txn(TxnRequest request) {
         List<Compare> compares = new ArrayList<>(request.getCompareCount());
@@ -82,7 +86,7 @@ final class KvRequests {
                         case REQUEST_PUT -> put(request.getRequestPut());
                         case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
                         case REQUEST_TXN -> txn(request.getRequestTxn());
-                        // etcd's words for an operation that is none.
+                        // etcd returns this error for an empty operation.
                         case REQUEST_NOT_SET -> throw new KvException(KvError.KEY_NOT_FOUND);
                     });
         }
@@ -99,7 +103,7 @@ final class KvRequests {
             case LEASE -> number(request, keys, Compare.Target.LEASE, request.getLease());
             case VALUE ->
                     request.getResult() == CompareResult.UNRECOGNIZED
-                            // Holds if there is a value at all, whatever it is.
+                            // An unknown operator matches any existing key.
                             ? new Compare(
                                     keys,
                                     Compare.Target.VERSION,
@@ -112,7 +116,7 @@ final class KvRequests {
                                     relation(request.getResult()),
                                     0,
                                     bytes(request.getValue()));
-            // Nothing is compared, which counts as equal.
+            // As in etcd, an unknown target compares as equal.
             case UNRECOGNIZED ->
                     switch (request.getResult()) {
                         case EQUAL, UNRECOGNIZED -> always(keys);
@@ -151,7 +155,7 @@ final class KvRequests {
             case GREATER -> Compare.Relation.GREATER;
             case LESS -> Compare.Relation.LESS;
             case NOT_EQUAL -> Compare.Relation.NOT_EQUAL;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("an unknown result");
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown comparison operator");
         };
     }
 

@@ -12,7 +12,7 @@ import org.pdtoolkit.wire.etcdserverpb.ResponseOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 import org.pdtoolkit.wire.mvccpb.KeyValue;
 
-/** Results of the store as answers of the KV service. Thread: any; no state. */
+/** Converts store results to KV responses. Stateless and thread-safe. */
 final class KvResponses {
     private KvResponses() {}
 
@@ -63,7 +63,7 @@ final class KvResponses {
         } else if (result instanceof OpResult.Delete delete) {
             response.setResponseDeleteRange(delete(delete, Headers.inner(delete.revision())));
         } else {
-            // An inner transaction has a header with nothing in it.
+            // As in etcd, a nested transaction has an empty header.
             response.setResponseTxn(
                     txn((OpResult.Txn) result, ResponseHeader.getDefaultInstance()));
         }
@@ -81,7 +81,7 @@ final class KvResponses {
                 .build();
     }
 
-    /** Shares the array: both sides are immutable. */
+    /** Wraps the bytes without copying, which is safe because both types are immutable. */
     static ByteString bytes(Bytes source) {
         return source.isEmpty()
                 ? ByteString.EMPTY

@@ -19,11 +19,10 @@ import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Gets an answer that only the Raft leader can give: here if this member leads, else from the
- * leader's client port. While there is no leader, or the one asked does not lead, it tries again
- * until the request timeout.
+ * Runs a request on the Raft leader: locally if this member leads, otherwise through the leader's
+ * client port. Retries until the request timeout while there is no leader or leadership has moved.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class LeaderCalls {
     private static final int PAUSE_MILLIS = 50;
@@ -43,8 +42,10 @@ final class LeaderCalls {
     }
 
     /**
-     * @param here answers as leader; NOT_LEADER lets it be asked again
-     * @param there asks the member behind the channel; repeating it must do no harm
+     * Runs a request on the current leader.
+     *
+     * @param here handles the request locally; a NOT_LEADER failure causes a retry
+     * @param there sends the request over the leader's channel; must be idempotent
      */
     <T> CompletableFuture<T> ask(
             Supplier<CompletableFuture<T>> here, Function<Channel, CompletableFuture<T>> there) {
@@ -71,7 +72,7 @@ final class LeaderCalls {
             try {
                 asked = asked();
             } catch (IllegalArgumentException unusableUrl) {
-                // As if it had none.
+                // Treat an invalid leader URL like a missing leader.
             }
             lastReason = asked == null ? KvError.NO_LEADER : KvError.TIMEOUT;
             return asked == null
@@ -84,7 +85,7 @@ final class LeaderCalls {
                                                     : CompletableFuture.failedFuture(failure));
         }
 
-        /** {@code null} while no member can be asked. */
+        /** Starts the request, or returns {@code null} if no leader with a client URL is known. */
         private CompletableFuture<T> asked() {
             long leader = consensus.leaderId();
             if (leader == consensus.memberId()) {
@@ -99,7 +100,7 @@ final class LeaderCalls {
             return null;
         }
 
-        /** Whether another try may do better. */
+        /** Returns whether a retry may succeed. */
         private static boolean passes(Throwable failure) {
             Throwable cause = KvException.unwrapped(failure);
             if (cause instanceof KvException refused) {

@@ -16,10 +16,11 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * What members send each other for the leader travels once: a member that does not lead refuses it,
- * and the sender looks again who leads. The caller's token goes along.
+ * Ensures that a call is forwarded to the leader at most once. A member that is not the leader
+ * rejects a forwarded call, and the sender looks up the leader again. The caller's token is
+ * forwarded with the call.
  *
- * <p>Thread: network loops.
+ * <p>Runs on the event loops.
  */
 final class LeaderOnlyRule implements ServerInterceptor {
     private static final Metadata.Key<String> MARK =
@@ -49,12 +50,17 @@ final class LeaderOnlyRule implements ServerInterceptor {
         return Contexts.interceptCall(context, call, metadata, next);
     }
 
-    /** Whether another member passes the call on: its certificate is not the caller's. */
+    /**
+     * Returns whether another member forwarded the call, in which case the certificate is not the
+     * caller's.
+     */
     static boolean isPassedOn(Metadata metadata) {
         return metadata.containsKey(MARK);
     }
 
-    /** For calls to the leader made in the context of a client's call. */
+    /**
+     * Returns an interceptor that marks a call as forwarded and adds the current caller's token.
+     */
     static ClientInterceptor mark() {
         return Marking.INSTANCE;
     }

@@ -17,11 +17,11 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Calls with metadata {@code hasleader: true} want a member that knows a leader: without one they
- * are refused at once, and open streams of that kind end after three looks, an election timeout
- * apart, that found none.
+ * Implements etcd's require-leader option, the metadata {@code hasleader: true}. Without a leader
+ * such calls are rejected immediately. Open streams are closed after three consecutive checks, one
+ * election timeout apart, find no leader.
  *
- * <p>Thread: network loops; the looks on the timer.
+ * <p>Runs on the event loops; the checks run on the timer.
  */
 final class LeaderRule implements ServerInterceptor, AutoCloseable {
     private static final Metadata.Key<String> HAS_LEADER =
@@ -57,7 +57,7 @@ final class LeaderRule implements ServerInterceptor, AutoCloseable {
         return new StreamListener<>(endable, next.startCall(endable, metadata));
     }
 
-    /** Thread: timer. */
+    /** Checks for a leader. Runs on the timer. */
     private void poll() {
         looksWithoutLeader = consensus.leaderId() == 0 ? looksWithoutLeader + 1 : 0;
         if (looksWithoutLeader >= LOOKS_WITHOUT_LEADER_MAX) {
@@ -70,7 +70,7 @@ final class LeaderRule implements ServerInterceptor, AutoCloseable {
         looks.cancel(false);
     }
 
-    /** A call that its service and the timer may both end: the first one does. */
+    /** A call that either the service or the timer may close. The first close wins. */
     private static final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean closed;
         private volatile boolean ended;
@@ -84,7 +84,7 @@ final class LeaderRule implements ServerInterceptor, AutoCloseable {
             close(status, new Metadata());
         }
 
-        /** Whether the service does not know of the end. */
+        /** Returns whether the timer closed the call, without the service knowing. */
         boolean ended() {
             return ended;
         }
@@ -124,7 +124,7 @@ final class LeaderRule implements ServerInterceptor, AutoCloseable {
         public void onComplete() {
             streams.remove(call);
             if (call.ended()) {
-                // For the service it is as if the client had gone.
+                // The service sees this as a cancellation by the client.
                 super.onCancel();
             } else {
                 super.onComplete();

@@ -13,9 +13,9 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /**
- * A learner answers Status, Snapshot and serializable ranges, and refuses everything else.
+ * On a learner, rejects all calls except Status, Snapshot and serializable ranges.
  *
- * <p>Thread: network loops.
+ * <p>Runs on the event loops.
  */
 final class LearnerRule implements ServerInterceptor {
     private static final Set<String> ANSWERED =

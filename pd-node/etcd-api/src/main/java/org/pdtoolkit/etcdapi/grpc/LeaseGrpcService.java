@@ -23,13 +23,16 @@ import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveResponse;
 
 /**
- * {@code etcdserverpb.Lease}. Clocks run at the leader only: renewals and looks at the time left
- * are passed on to it, with the caller's token.
+ * Implements {@code etcdserverpb.Lease}. Only the leader tracks lease expiry, so keep-alive and
+ * time-to-live requests are forwarded to it with the caller's token.
  *
  * <p>Source: etcd's {@code v3rpc/lease.go}.
  */
 final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
-    /** The leader has its own patience; this bounds one that does not answer at all. */
+    /**
+     * Deadline for a forwarded call. The leader has its own timeout; this one covers an
+     * unresponsive leader.
+     */
     private static final int FORWARD_SECONDS_MAX = 3;
 
     private final EtcdKv kv;
@@ -113,7 +116,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
         return new KeepAliveStream((ServerCallStreamObserver<LeaseKeepAliveResponse>) client);
     }
 
-    /** Renews a lease; the answer is its time in seconds, 0 if there is no such lease. */
+    /** Renews a lease and returns its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(Context caller, long id) {
         LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
         return leader.ask(
@@ -124,7 +127,10 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
                 channel -> forward(caller, channel, request));
     }
 
-    /** One renewal after the other; the next request is taken when the last one is answered. */
+    /**
+     * Handles keep-alives one at a time: reads the next request after responding to the previous
+     * one.
+     */
     private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
         private final Context caller = Context.current();
@@ -221,7 +227,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
                 .withInterceptors(LeaderOnlyRule.mark());
     }
 
-    /** The first message of a call, or what it failed with. */
+    /** Completes a future with the first response of a call, or with its failure. */
     private static final class OneAnswer<T> implements StreamObserver<T> {
         private final CompletableFuture<T> future = new CompletableFuture<>();
 

@@ -8,11 +8,11 @@ import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.grpc.UnaryEnd;
 
-/** Ends calls of the Election and the Lock service. Thread: any; no state. */
+/** Completes calls of the Election and Lock services. Stateless and thread-safe. */
 final class LockCalls {
     private LockCalls() {}
 
-    /** Answers with what comes of {@code call}. */
+    /** Sends the result of {@code call} to the client. */
     static <T, A> void answer(
             StreamObserver<A> client, CompletableFuture<T> call, Function<T, A> response) {
         UnaryEnd.send(
@@ -21,7 +21,10 @@ final class LockCalls {
                 failure -> client.onError(status(failure).asRuntimeException()));
     }
 
-    /** etcd's services are clients of its store, and pass on no more than the text of an error. */
+    /**
+     * Converts a failure to a status. etcd implements these services as clients of its own store,
+     * so an error keeps its message but its code becomes UNKNOWN.
+     */
     static Status status(Throwable failure) {
         if (KvException.unwrapped(failure) instanceof CancellationException) {
             return Status.CANCELLED;

@@ -12,9 +12,12 @@ import org.pdtoolkit.wire.v3lockpb.LockResponse;
 import org.pdtoolkit.wire.v3lockpb.UnlockRequest;
 import org.pdtoolkit.wire.v3lockpb.UnlockResponse;
 
-/** {@code v3lockpb.Lock}: mutual exclusion, first come first served. Thread: any. */
+/**
+ * Implements {@code v3lockpb.Lock}: a distributed mutex that is granted in arrival order.
+ * Thread-safe.
+ */
 final class LockGrpcService extends LockGrpc.LockImplBase {
-    /** As etcd's client library says it. */
+    /** The message of etcd's client library. */
     private static final Status SESSION_EXPIRED =
             Status.UNKNOWN.withDescription("mutex: session is expired");
 
@@ -37,7 +40,9 @@ final class LockGrpcService extends LockGrpc.LockImplBase {
                 header -> header);
     }
 
-    /** The lease may have run out while the caller waited. */
+    /**
+     * Checks that the lock key still exists, because the lease may have expired during the wait.
+     */
     private CompletableFuture<LockResponse> confirm(LockWaiter.Tools mine, LockWaiter.Held held) {
         return mine.kv()
                 .range(Op.Range.of(held.key()))

@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.EtcdKv;
 
 /**
- * The lease that a caller's key hangs on: the caller's, or one of the server's that lives on for a
- * while after the call.
+ * The lease attached to a caller's lock or election key: either the caller's own, or one that the
+ * server grants and that outlives the call until its TTL expires.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class LockSession {
     private static final long TTL_SECONDS = 60;
@@ -28,8 +28,10 @@ final class LockSession {
     }
 
     /**
-     * @param lease of the caller, 0 for one of the server's
-     * @param leases renews it, on the timer, while the call lasts
+     * Opens a session.
+     *
+     * @param lease the caller's lease, or 0 to grant one
+     * @param leases renews a server-granted lease on the timer until the session is closed
      */
     static CompletableFuture<LockSession> open(
             EtcdKv kv, long lease, LeaseGrpcService leases, ScheduledExecutorService timer) {
@@ -54,14 +56,14 @@ final class LockSession {
         return lease;
     }
 
-    /** The call is over, and what it made stays until the lease runs out. */
+    /** Stops renewing a server-granted lease. The key remains until the lease expires. */
     void close() {
         if (renewals != null) {
             renewals.cancel(false);
         }
     }
 
-    /** The call is over for nothing. */
+    /** Closes the session after a failed call and revokes a server-granted lease. */
     void abandon() {
         close();
         if (renewals != null) {

@@ -11,10 +11,10 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Waits, with no thread, until everybody is gone who came before a caller: each waits for the one
- * right in front of it alone, so that one leaving wakes one.
+ * Waits asynchronously until all keys created before the caller's are deleted. Each waiter watches
+ * only its immediate predecessor, so a release wakes a single waiter.
  *
- * <p>Thread: any; {@link #done} completes where the store or the watch answers.
+ * <p>Thread-safe. {@link #done} completes on the thread of the read or the watch.
  */
 final class LockTurn {
     private final EtcdKv kv;
@@ -24,9 +24,7 @@ final class LockTurn {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private ReplicatedKv.Watch watch;
 
-    /**
-     * @param createRevision of the caller's own key
-     */
+    /** Creates a waiter. {@code createRevision} is the create revision of the caller's key. */
     LockTurn(EtcdKv kv, ReadPool reads, QueueKeys keys, long createRevision) {
         this.kv = kv;
         this.reads = reads;
@@ -34,13 +32,13 @@ final class LockTurn {
         this.createRevision = createRevision;
     }
 
-    /** Completes when it is the caller's turn, or exceptionally when that cannot be found out. */
+    /** Completes when no earlier key remains, or fails if a read fails. */
     CompletableFuture<Void> await() {
         poll();
         return done;
     }
 
-    /** Stops to wait; {@link #await} never completes then. */
+    /** Stops waiting and cancels the future returned by {@link #await}. */
     synchronized void cancel() {
         done.cancel(false);
         stopWatch();
@@ -83,7 +81,7 @@ final class LockTurn {
                         });
     }
 
-    /** The one in front is not there any more, or may not be. */
+    /** Reads again after the predecessor was deleted or the watch was compacted. */
     private void gone() {
         synchronized (this) {
             stopWatch();

@@ -11,24 +11,24 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * One caller's way through the queue of an election or a lock: puts its key and waits for its turn.
- * If it fails or is cancelled on the way the key is deleted again.
+ * One caller's attempt to acquire a lock or win an election: puts the caller's key and waits until
+ * it is the oldest. The key is deleted if the attempt fails or is cancelled.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class LockWaiter {
     /**
-     * What came of it.
+     * An acquired lock or leadership.
      *
-     * @param createRevision of the key
-     * @param revision of the store when the key was put or found
+     * @param createRevision create revision of the key
+     * @param revision store revision at which the key was put or found
      */
     record Held(Bytes key, long lease, long createRevision, long revision) {}
 
-    /** What all entries need. */
+    /** The dependencies shared by all waiters. */
     record Tools(
             EtcdKv kv, ReadPool reads, LeaseGrpcService leases, ScheduledExecutorService timer) {
-        /** In the name of the caller that makes the present call, wherever it goes on. */
+        /** Returns a copy bound to the current caller's identity, for use on any thread. */
         Tools mine() {
             EtcdKv callers = kv.as(CallIdentity.current());
             return new Tools(callers, reads.of(callers), leases, timer);
@@ -48,7 +48,8 @@ final class LockWaiter {
     private boolean over;
 
     /**
-     * @param value to be found under the key, {@code null} if it does not matter
+     * Creates a waiter. {@code value} is stored under the key, or is {@code null} if the value is
+     * irrelevant.
      */
     LockWaiter(Tools tools, Bytes name, Bytes value) {
         this.tools = tools;
@@ -57,9 +58,9 @@ final class LockWaiter {
     }
 
     /**
-     * Enters the queue; completes when it is the caller's turn.
+     * Joins the queue and completes when the caller holds the lock.
      *
-     * @param lease to hang the key on, 0 for one of the server's
+     * @param lease the lease to attach to the key, or 0 to grant one
      */
     CompletableFuture<Held> enter(long lease) {
         return tools.session(lease)
@@ -76,7 +77,7 @@ final class LockWaiter {
                         });
     }
 
-    /** The caller does not want it any more; nothing happens if it has it already. */
+    /** Cancels the attempt. Has no effect if the lock is already held. */
     void cancel() {
         LockTurn waiting;
         synchronized (this) {
@@ -136,7 +137,7 @@ final class LockWaiter {
 
     private synchronized void requireWanted() {
         if (over) {
-            throw new CancellationException("the caller has gone");
+            throw new CancellationException("the client cancelled the call");
         }
     }
 

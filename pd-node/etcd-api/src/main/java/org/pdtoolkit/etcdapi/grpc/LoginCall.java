@@ -8,10 +8,10 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * One login: the password is checked here, then the login goes through the log, so that every
- * member knows the token. Starts again if users or roles have changed meanwhile.
+ * One login. Verifies the password locally, then replicates the login through Raft so that every
+ * member knows the token. Retries if users or roles changed in between.
  *
- * <p>Thread: any; the password never leaves this member.
+ * <p>Thread-safe. The password never leaves this member.
  */
 final class LoginCall {
     private static final int ATTEMPTS_MAX = 10;
@@ -28,7 +28,7 @@ final class LoginCall {
         this.password = password;
     }
 
-    /** The token; fails with AUTH_NOT_ENABLED, AUTH_FAILED, NO_PASSWORD_USER. */
+    /** Returns the token, or fails with AUTH_NOT_ENABLED, AUTH_FAILED or NO_PASSWORD_USER. */
     CompletableFuture<String> start() {
         return auth.current().thenCompose(view -> attempt(view, 1));
     }

@@ -31,11 +31,11 @@ import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
 /**
- * {@code etcdserverpb.Maintenance}: the state of this member. Source: etcd's {@code
- * v3rpc/maintenance.go}.
+ * Implements {@code etcdserverpb.Maintenance}: status, alarms, hashes, snapshots and
+ * defragmentation of this member. Source: etcd's {@code v3rpc/maintenance.go}.
  */
 final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
-    /** {@code major.minor}, or a whole version. */
+    /** Matches {@code major.minor} or a full version. */
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}\\.\\d{1,9}(\\.\\d{1,9}.*)?");
 
     private static final String CLUSTER_VERSION =
@@ -130,7 +130,7 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
                                 .build());
     }
 
-    /** A call that reads the whole store. */
+    /** Runs a call that scans the whole store on the maintenance pool. */
     private <T, A> void answer(
             StreamObserver<A> client, Supplier<T> read, Function<T, A> response) {
         Answers.send(
@@ -166,8 +166,8 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /**
-     * A server of one version has no version to go back to: every target is refused, and there is
-     * never a job to cancel.
+     * Rejects every downgrade target, because the server implements only one version. Cancel
+     * succeeds without effect.
      */
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {

@@ -17,16 +17,15 @@ import java.io.InputStream;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Refuses messages that are too large before they are parsed, and those that cannot be parsed, in
- * the words that Go's gRPC has for it: in front of a service its messages still are streams of
- * bytes.
+ * Rejects oversized and malformed messages with grpc-go's errors. The interceptor sees messages as
+ * byte streams, so it checks the size before parsing.
  *
- * <p>Thread: network loops.
+ * <p>Runs on the event loops.
  */
 final class MessageRule implements ServerInterceptor {
     /**
-     * Hands streams on as they are. gRPC's own puts a buffer around them, through which an answer
-     * goes as one array of its whole size.
+     * Passes streams through unchanged. gRPC's own marshaller wraps them in a buffer, which copies
+     * a whole response into one array.
      */
     private static final MethodDescriptor.Marshaller<InputStream> AS_IS =
             new MethodDescriptor.Marshaller<>() {
@@ -47,7 +46,7 @@ final class MessageRule implements ServerInterceptor {
         this.bytesMax = bytesMax;
     }
 
-    /** Puts this rule in front of a service. */
+    /** Returns the service with this interceptor in front of it. */
     ServerServiceDefinition before(ServerServiceDefinition service) {
         return ServerInterceptors.intercept(
                 ServerInterceptors.useMarshalledMessages(service, AS_IS), this);
@@ -85,7 +84,10 @@ final class MessageRule implements ServerInterceptor {
             }
         }
 
-        /** From this process a message comes as an object, which would not be read, nor checked. */
+        /**
+         * Forces an in-process message to be serialized. It would otherwise be passed as an object
+         * and skip the parser's checks.
+         */
         @SuppressWarnings("unchecked")
         private static <Q> Q unread(Q message) {
             return message instanceof Drainable
@@ -105,7 +107,10 @@ final class MessageRule implements ServerInterceptor {
             }
         }
 
-        /** The message is in memory as a whole: what is available is its size. */
+        /**
+         * Returns the message size. The whole message is in memory, so {@code available()} is
+         * exact.
+         */
         private static int size(InputStream message) {
             try {
                 return message.available();

@@ -7,11 +7,13 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Permission;
 
-/** Permissions of messages and of the store. Thread: any; no state. */
+/** Converts permissions between protobuf and the store's types. Stateless and thread-safe. */
 final class Permissions {
     private Permissions() {}
 
     /**
+     * Converts a permission from a request.
+     *
      * @throws KvException INVALID_AUTH_MANAGEMENT for an unknown type
      */
     static Permission of(org.pdtoolkit.wire.authpb.Permission message) {

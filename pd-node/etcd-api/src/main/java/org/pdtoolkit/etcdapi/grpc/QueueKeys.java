@@ -8,10 +8,10 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 
 /**
- * The keys of an election or a lock: {@code name/lease}, a key for everybody who wants it. Whose
- * key was created first has it.
+ * The keys of an election or lock: one {@code name/lease} key per contender. The key with the
+ * lowest create revision holds the lock.
  *
- * <p>The same layout as that of etcd's client library, so that both kinds of users meet.
+ * <p>etcd's client library uses the same layout, so its locks and the server's exclude each other.
  */
 final class QueueKeys {
     private final Bytes prefix;
@@ -20,7 +20,7 @@ final class QueueKeys {
         prefix = join(name, "/");
     }
 
-    /** The key of the one with this lease. */
+    /** Returns the key of the contender with this lease. */
     Bytes own(long lease) {
         return join(prefix, Long.toString(lease, 16));
     }
@@ -29,21 +29,21 @@ final class QueueKeys {
         return KeyRange.prefix(prefix);
     }
 
-    /** Finds who has it. */
+    /** Returns a read of the current holder's key. */
     Op.Range first() {
         return oneByCreation(Op.SortOrder.ASCEND, 0);
     }
 
     /**
-     * Finds the last one who came at this revision or earlier.
+     * Returns a read of the newest key created at or before a revision.
      *
-     * @param createRevisionMax from 1
+     * @param createRevisionMax at least 1
      */
     Op.Range lastUpTo(long createRevisionMax) {
         return oneByCreation(Op.SortOrder.DESCEND, createRevisionMax);
     }
 
-    /** Puts an own key unless there is one; reads that one then. */
+    /** Returns a transaction that puts the caller's key if it is absent, and reads it otherwise. */
     static Op.Txn enter(Bytes own, Bytes value, long lease) {
         return new Op.Txn(
                 List.of(Compare.absent(own)),
@@ -51,14 +51,14 @@ final class QueueKeys {
                 List.of(Op.Range.of(own)));
     }
 
-    /** Gives an own key another value, if it still is the one of that revision. */
+    /** Returns a transaction that updates the caller's key if its create revision still matches. */
     static Op.Txn proclaim(Bytes own, long createRevision, Bytes value, long lease) {
         return Op.Txn.when(
                 List.of(Compare.createRevision(own, createRevision)),
                 List.of(Op.Put.of(own, value, lease)));
     }
 
-    /** Deletes an own key, if it still is the one of that revision. */
+    /** Returns a transaction that deletes the caller's key if its create revision still matches. */
     static Op.Txn leave(Bytes own, long createRevision) {
         return Op.Txn.when(
                 List.of(Compare.createRevision(own, createRevision)), List.of(Op.Delete.of(own)));

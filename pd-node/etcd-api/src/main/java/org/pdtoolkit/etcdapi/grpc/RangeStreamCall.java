@@ -11,12 +11,12 @@ import org.pdtoolkit.wire.etcdserverpb.RangeResponse;
 import org.pdtoolkit.wire.etcdserverpb.RangeStreamResponse;
 
 /**
- * One range in chunks. The revision is that of the first chunk throughout; the last chunk alone
- * carries header, {@code more} and {@code count}. A chunk is read when the one before has left, so
- * that a slow client does not pile up chunks here.
+ * Streams a range in chunks. All chunks are read at the revision of the first. Only the last chunk
+ * has the header, {@code more} and {@code count}. A chunk is read only when the client is ready, so
+ * chunks do not accumulate for a slow client.
  *
- * <p>Thread: one reader of the pool at a time; the flags that the network loop touches, too, are
- * guarded by this object.
+ * <p>Runs on one read pool thread at a time. The flags shared with the event loop are guarded by
+ * this object.
  */
 final class RangeStreamCall {
     private static final int FIRST_CHUNK_KEYS = 10;
@@ -39,8 +39,10 @@ final class RangeStreamCall {
     private boolean ended;
 
     /**
-     * @param whole in key order, without filters
-     * @param chunkBytes size that chunks after the first come near to
+     * Creates the call.
+     *
+     * @param whole the complete range, in key order and without filters
+     * @param chunkBytes target size of the chunks after the first
      */
     RangeStreamCall(
             ReadPool reads,
@@ -68,7 +70,7 @@ final class RangeStreamCall {
         ended = true;
     }
 
-    /** Reads the next chunk unless one is being read or the client is not ready for it. */
+    /** Reads the next chunk, unless a read is in progress or the client is not ready. */
     private synchronized void readOn() {
         if (reading || ended || !client.isReady()) {
             return;
@@ -92,7 +94,7 @@ final class RangeStreamCall {
                 0,
                 0,
                 0,
-                // What the first chunk has seen is here.
+                // Later chunks need no barrier: their revision is already applied.
                 !first || whole.serializable());
     }
 
@@ -112,7 +114,7 @@ final class RangeStreamCall {
             response.addKvs(KvResponses.pair(pair));
         }
         if (!chunk.more() || sent >= limit) {
-            // The count covers what is left of the range, the limit or not.
+            // The chunk's count covers the rest of the range, regardless of the limit.
             response.setHeader(headers.at(shownRevision))
                     .setMore(chunk.more())
                     .setCount(before + chunk.count());
@@ -143,7 +145,10 @@ final class RangeStreamCall {
         last.run();
     }
 
-    /** Doubles or halves the next chunk if this one was far from the size aimed at. */
+    /**
+     * Doubles or halves the number of keys per chunk if the last chunk was far from the target
+     * size.
+     */
     private void adjust(int bytes) {
         if (bytes < chunkBytes / 2) {
             chunkKeys *= 2;

@@ -10,10 +10,11 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * Reads of more than one key, away from the apply thread and the network loops: they take as long
- * as the range is, and may wait for the disk. A single key is read where its barrier completes.
+ * Runs multi-key reads on a thread pool, off the apply thread and the event loops, because they can
+ * be long and may wait for the disk. A single key is read on the thread that completes its read
+ * barrier.
  *
- * <p>Thread: any; futures complete on the pool's threads.
+ * <p>Thread-safe. The futures of multi-key reads complete on the pool.
  */
 final class ReadPool implements AutoCloseable {
     private static final int QUEUE_MAX = 4_096;
@@ -30,14 +31,16 @@ final class ReadPool implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** Another store, or the same in another name, read on the same threads. */
+    /**
+     * Returns a reader that shares these threads, for another store or another caller's view of it.
+     */
     ReadPool of(EtcdKv other) {
         return new ReadPool(other, threads);
     }
 
     CompletableFuture<OpResult.Range> range(Op.Range range) {
         if (range.range().key().isEmpty()) {
-            // Before the barrier: a bad request is refused without a quorum, too.
+            // Validate before the barrier, so that a bad request fails even without a quorum.
             return CompletableFuture.failedFuture(new KvException(KvError.KEY_EMPTY));
         }
         if (range.range().isSingle()) {
@@ -62,7 +65,7 @@ final class ReadPool implements AutoCloseable {
         return answer;
     }
 
-    /** Runs {@code read}; if there is no room for it, or it throws, {@code answer} fails. */
+    /** Runs {@code read}. The future fails if the queue is full or {@code read} throws. */
     void execute(Runnable read, CompletableFuture<?> answer) {
         threads.execute(read, answer);
     }

@@ -12,15 +12,15 @@ import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 
 /**
- * One snapshot on its way to a client: blobs of 32 KiB, the last shorter, then the SHA-256 of all
- * of them. Source: etcd's {@code v3rpc/maintenance.go}.
+ * Streams a snapshot to a client in blobs of up to 32 KiB, followed by the SHA-256 of the data.
+ * Source: etcd's {@code v3rpc/maintenance.go}.
  *
- * <p>Thread: one that may wait for the client; the handlers of the call wake it.
+ * <p>Runs on a thread that may block until the call's ready or cancel handler wakes it.
  */
 final class SnapshotCall {
     private static final int BLOB_BYTES = 32 << 10;
 
-    /** A client that reads nothing for so long is given up: the view holds disk space. */
+    /** Timeout for a client that stops reading, because the open snapshot pins disk space. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ServerCallStreamObserver<SnapshotResponse> client;
@@ -30,7 +30,10 @@ final class SnapshotCall {
     private int filled;
     private long remaining;
 
-    /** To be made before the call's method returns: only then can handlers be set. */
+    /**
+     * Must be called before the service method returns, because gRPC rejects handlers that are set
+     * later.
+     */
     SnapshotCall(ServerCallStreamObserver<SnapshotResponse> client) {
         this.client = client;
         client.setOnReadyHandler(this::wake);
@@ -38,7 +41,7 @@ final class SnapshotCall {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 
@@ -49,9 +52,9 @@ final class SnapshotCall {
     }
 
     /**
-     * Sends everything and ends the call. Blocks.
+     * Sends the whole snapshot and completes the call. Blocks.
      *
-     * @throws io.grpc.StatusRuntimeException when the client has gone or reads nothing
+     * @throws io.grpc.StatusRuntimeException if the client cancels or stops reading
      */
     void send(Maintenance.Image image) {
         remaining = image.bytes();
@@ -63,7 +66,9 @@ final class SnapshotCall {
         client.onCompleted();
     }
 
-    /** Whether the client went away, perhaps before its turn came. */
+    /**
+     * Returns whether the client has cancelled, which may happen while the call is still queued.
+     */
     boolean isCancelled() {
         return client.isCancelled();
     }
@@ -104,7 +109,7 @@ final class SnapshotCall {
                 .build();
     }
 
-    /** Waits until the client takes more, so that what it has not read is not kept in memory. */
+    /** Waits until the client is ready, so that unread data does not accumulate in memory. */
     private void awaitClient() {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         synchronized (changed) {
@@ -112,7 +117,7 @@ final class SnapshotCall {
                 long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
                 if (left <= 0) {
                     throw Status.DEADLINE_EXCEEDED
-                            .withDescription("the client does not read the snapshot")
+                            .withDescription("snapshot timed out: the client stopped reading")
                             .asRuntimeException();
                 }
                 try {

@@ -11,9 +11,14 @@ import org.pdtoolkit.wire.etcdserverpb.WatchGrpc;
 import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
-/** {@code etcdserverpb.Watch}: any number of watches on one stream, see {@link WatchStream}. */
+/**
+ * Implements {@code etcdserverpb.Watch}. Each {@link WatchStream} carries any number of watches.
+ */
 final class WatchGrpcService extends WatchGrpc.WatchImplBase {
-    /** Spreads what many streams do at the same interval. */
+    /**
+     * Up to a tenth of the interval is added as jitter, so that streams do not all send progress at
+     * once.
+     */
     private static final int JITTER_DIVISOR = 10;
 
     private final EtcdKv kv;
@@ -23,9 +28,12 @@ final class WatchGrpcService extends WatchGrpc.WatchImplBase {
     private final long progressNanos;
 
     /**
-     * @param messageBytesMax from which size on a response is sent in fragments, if asked for
-     * @param timer runs progress notifications; its tasks are short
-     * @param progressInterval between two of them
+     * Creates the service.
+     *
+     * @param messageBytesMax size at which a response is fragmented, if the watch requests
+     *     fragments
+     * @param timer runs the progress notifications
+     * @param progressInterval interval between progress notifications
      */
     WatchGrpcService(
             EtcdKv kv,

@@ -10,14 +10,14 @@ import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.Event;
 
-/** Messages of the Watch service to and from the words of the store. Thread: any; no state. */
+/** Converts between Watch messages and the store's types. Stateless and thread-safe. */
 final class WatchMessages {
-    /** The id in answers that are about no watch. */
+    /** The watch id in responses that do not refer to a specific watch. */
     static final long NO_WATCH = -1;
 
     private WatchMessages() {}
 
-    /** The keys to watch; an empty key stands for the first possible one. */
+    /** Returns the range to watch. An empty key means the smallest possible key. */
     static KeyRange range(WatchCreateRequest create) {
         ByteString key = create.getKey();
         return new KeyRange(
@@ -25,7 +25,7 @@ final class WatchMessages {
                 Bytes.wrap(create.getRangeEnd().toByteArray()));
     }
 
-    /** Filters with unknown numbers are no filters. */
+    /** Converts a create request, ignoring unknown filters. */
     static WatchRequest request(WatchCreateRequest create, KeyRange range, long startRevision) {
         return new WatchRequest(
                 range,

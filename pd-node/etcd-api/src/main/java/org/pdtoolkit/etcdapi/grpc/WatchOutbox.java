@@ -6,16 +6,16 @@ import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.Event;
 
 /**
- * What is on its way to the client of one stream: as much as the transport takes at once, and a
- * bounded queue behind it.
+ * The send queue of one watch stream. Responses go straight to the transport while it is ready, and
+ * are queued otherwise.
  *
- * <p>The bound is for those who offer: they ask {@link #hasRoom} first. Control messages may go
- * past it, since no further request is read from the client until there is room.
+ * <p>Event producers must check {@link #hasRoom} first. Control responses may exceed the limit,
+ * because no further request is read until there is room.
  *
- * <p>Thread: under the monitor of the stream.
+ * <p>Guarded by the lock of the {@link WatchStream}.
  */
 final class WatchOutbox {
-    /** As in etcd. */
+    /** Same limit as in etcd. */
     private static final int RESPONSES_MAX = 128;
 
     private static final long BYTES_MAX = 4 << 20;
@@ -34,7 +34,7 @@ final class WatchOutbox {
         return queue.size() < RESPONSES_MAX && bytes < BYTES_MAX;
     }
 
-    /** Whether it is worth while to let those go on who were refused. */
+    /** Returns whether the queue is at most half full, which is when paused watches resume. */
     boolean hasMuchRoom() {
         return queue.size() <= RESPONSES_MAX / 2 && bytes <= BYTES_MAX / 2;
     }
@@ -48,7 +48,9 @@ final class WatchOutbox {
         }
     }
 
-    /** Sends it in parts if it is larger than a message should be; an event is never divided. */
+    /**
+     * Sends a response, in fragments if it exceeds the message size limit. An event is never split.
+     */
     void sendFragments(WatchResponse response) {
         if (response.getSerializedSize() < messageBytesMax || response.getEventsCount() < 2) {
             send(response);
@@ -68,7 +70,7 @@ final class WatchOutbox {
         send(part.setFragment(false).build());
     }
 
-    /** Sends as much of the queue as the transport takes. */
+    /** Sends queued responses while the transport is ready. */
     void drain() {
         while (!queue.isEmpty() && client.isReady()) {
             WatchResponse response = queue.poll();

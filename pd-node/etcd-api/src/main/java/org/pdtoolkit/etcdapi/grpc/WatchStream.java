@@ -21,18 +21,17 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /**
- * One Watch stream: its requests in, the responses of its watches out.
+ * One Watch stream: handles its requests and sends the responses of its watches.
  *
- * <p>A client that does not read is neither waited for nor stored for: when the {@linkplain
- * WatchOutbox outbox} is full its watches refuse events, and the store sets them aside until the
- * transport has taken some; and no further request is read. A progress request is answered before
- * the next request is read.
+ * <p>A slow client neither blocks the server nor causes unbounded buffering. When the {@linkplain
+ * WatchOutbox outbox} is full, the store pauses the watches and no further request is read until
+ * the outbox drains. A progress request is completed before the next request is read.
  *
- * <p>The client's half-close does not end the stream; its cancellation does.
+ * <p>A half-close by the client does not end the stream; a cancellation does.
  *
- * <p>Thread: requests and room in the transport come on the network loop, events on the watch
- * thread, ticks on the timer. The monitor is held for a few instructions and a write to the
- * transport's queue; inside it the store's watches may be opened, resumed and cancelled.
+ * <p>Requests and readiness events arrive on the event loop, events on the watch thread, and ticks
+ * on the timer. The lock is held only briefly, at most for a write to the transport's queue. Store
+ * watches may be opened, resumed and cancelled while it is held.
  */
 final class WatchStream implements StreamObserver<WatchRequest> {
     private static final String DUPLICATE_ID =
@@ -51,7 +50,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private boolean ended;
 
     /**
-     * @param everyProgressInterval runs a task again and again, and gives what ends that
+     * Creates the stream.
+     *
+     * @param everyProgressInterval schedules a periodic task and returns an action that cancels it
      */
     WatchStream(
             EtcdKv kv,
@@ -86,13 +87,13 @@ final class WatchStream implements StreamObserver<WatchRequest> {
                 }
             }
             case REQUESTUNION_NOT_SET -> {
-                // Nothing is asked.
+                // Ignore an empty request.
             }
         }
         takeNext();
     }
 
-    /** Half a stream is enough to watch with. */
+    /** Does nothing, because watches continue after the client half-closes. */
     @Override
     public void onCompleted() {}
 
@@ -120,8 +121,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
         OpenWatch watch = new OpenWatch(id, create.getFragment(), create.getProgressNotify());
         watches.put(id, watch);
-        // The client resumes from this revision if it loses the stream before the first event, so
-        // that it has to be the very one that "from now on" starts behind.
+        // If the stream breaks before the first event, the client resumes from this revision. A
+        // watch "from now" must therefore start exactly one revision later.
         outbox.send(WatchMessages.created(headers.at(revision), id));
         long start = create.getStartRevision() == 0 ? revision + 1 : create.getStartRevision();
         watch.inner = kv.watch(WatchMessages.request(create, range, start), watch);
@@ -130,7 +131,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Why the watch must not be, {@code null} if it may. */
+    /** Returns the reason to reject the watch, or {@code null} if it is valid. */
     private String refusal(WatchCreateRequest create, KeyRange range) {
         try {
             kv.requireWatch(range);
@@ -166,7 +167,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
     // ---- progress -----------------------------------------------------------------------------
 
-    /** Whether an answer is to come; until then no other request is read. */
+    /**
+     * Requests the progress of all watches. Returns true if the result is pending; no request is
+     * read until it arrives.
+     */
     private boolean askProgress() {
         if (watches.isEmpty()) {
             return false;
@@ -185,7 +189,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Tells the watches that had no event since the last time how far they are. */
+    /**
+     * Sends a progress notification for each watch that requested them and had no events since the
+     * last tick.
+     */
     private synchronized void tick() {
         if (ended) {
             return;
@@ -201,7 +208,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    // ---- room in the transport, and the end ---------------------------------------------------
+    // ---- flow control and shutdown ----
 
     private synchronized void onReady() {
         if (ended) {
@@ -233,7 +240,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** One watch of the stream. Thread: under the monitor of the stream. */
+    /** One watch of the stream. Guarded by the stream's lock. */
     private final class OpenWatch implements WatchListener {
         private final long id;
         private final boolean fragment;

@@ -1,11 +1,12 @@
 /**
  * etcd's gRPC services on the client port.
  *
- * <p>Start with {@link org.pdtoolkit.server.etcd.grpc.EtcdServices}, which assembles them; one
- * class a service, the translation between messages and the store in {@code *Requests} and {@code
- * *Responses}. They see the root package of {@code kv} and the error catalogue, never the runtime.
+ * <p>Start with {@link org.pdtoolkit.etcdapi.grpc.EtcdServices}, which assembles them. Each service
+ * has one class; {@code *Requests} and {@code *Responses} convert between messages and the store's
+ * types. The services depend on the API of {@code kv} and the error catalogue, never on the
+ * runtime.
  *
- * <p>Thread: calls arrive on the network loops and must not block them; answers leave from
- * whichever thread completes the future.
+ * <p>Calls arrive on the event loops and must not block them. Responses are sent from the thread
+ * that completes the future.
  */
 package org.pdtoolkit.etcdapi.grpc;

@@ -25,11 +25,11 @@ import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.wire.Version;
 
 /**
- * The pages that etcd serves on its client port and that every member answers itself.
+ * etcd's health, version and metrics endpoints. Every member serves them locally.
  *
- * <p>Thread: any; never blocks. {@link #close} stops the background thread.
+ * <p>Thread-safe and non-blocking. {@link #close} stops the thread that renders the metrics.
  *
- * <p>Source: etcd's {@code etcdhttp}; the bodies are etcd's.
+ * <p>Source: etcd's {@code etcdhttp}; the response bodies are the same.
  */
 public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private static final int SCRAPES_MAX = 8;
@@ -42,9 +42,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private final LongAdder healthy = new LongAdder();
     private final LongAdder ill = new LongAdder();
 
-    /**
-     * @param metrics what {@code /metrics} shows
-     */
+    /** Creates the endpoints. {@code metrics} is exported at {@code /metrics}. */
     public EtcdEndpoints(HealthChecks checks, MetricRegistry metrics) {
         this.checks = checks;
         this.metrics = metrics;
@@ -78,10 +76,10 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
         }
     }
 
-    private static HttpEndpoint onlyGet(HttpEndpoint page) {
+    private static HttpEndpoint onlyGet(HttpEndpoint endpoint) {
         return (call, variables) ->
                 call.method().equals("GET")
-                        ? page.answer(call, variables)
+                        ? endpoint.answer(call, variables)
                         : CompletableFuture.completedFuture(
                                 Replies.plain(405, "Method Not Allowed\n").with("Allow", "GET"));
     }
@@ -104,7 +102,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
                 "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":" + quoted + "}");
     }
 
-    /** Lists what failed, and with {@code ?verbose} what did not. */
+    /** Runs the checks and lists their results if one fails or the query has {@code verbose}. */
     private CompletionStage<HttpReply> check(HttpCall call, List<HealthChecks.Check> wanted) {
         Set<String> excluded = new HashSet<>(Query.values(call, "exclude"));
         boolean verbose = Query.has(call, "verbose");
@@ -146,7 +144,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private static HttpReply unlessTooMany(Throwable failure) {
         if (failure instanceof KvException refused
                 && refused.error() == KvError.TOO_MANY_REQUESTS) {
-            return Replies.plain(503, "too many scrapes at once\n");
+            return Replies.plain(503, "too many concurrent requests for /metrics; retry later\n");
         }
         throw new CompletionException(failure);
     }

@@ -1,5 +1,5 @@
 /**
- * The HTTP pages of etcd: health, version and metrics. Start with {@link
- * org.pdtoolkit.server.etcd.pages.EtcdPages}.
+ * etcd's HTTP endpoints for health, version and metrics. Start with {@link
+ * org.pdtoolkit.etcdapi.http.EtcdEndpoints}.
  */
 package org.pdtoolkit.etcdapi.http;

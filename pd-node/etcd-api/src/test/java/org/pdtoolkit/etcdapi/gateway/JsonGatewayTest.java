@@ -48,7 +48,7 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotRequest;
 import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 import org.pdtoolkit.wire.mvccpb.KeyValue;
 
-/** The gateway on a real port, in front of small services of its own. */
+/** Tests the gateway on a real port, with stub services behind it. */
 class JsonGatewayTest {
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -99,7 +99,7 @@ class JsonGatewayTest {
 
                 @Override
                 public void onError(Throwable failure) {
-                    // The call is over.
+                    // The call has already ended.
                 }
 
                 @Override
@@ -110,7 +110,7 @@ class JsonGatewayTest {
         }
     }
 
-    /** Chunks without end, as fast as they are taken. */
+    /** Streams snapshot chunks endlessly, as fast as the client reads them. */
     private final class Endless extends MaintenanceGrpc.MaintenanceImplBase {
         @Override
         public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> answer) {
@@ -309,7 +309,8 @@ class JsonGatewayTest {
                             new InputStreamReader(
                                     socket.getInputStream(), StandardCharsets.US_ASCII));
             assertEquals("HTTP/1.1 200 OK", in.readLine());
-            // Stops once buffers are full; a source without bounds would fill the heap here.
+            // The source must stop once the buffers are full. Without backpressure it would fill
+            // the heap.
             int before;
             do {
                 before = chunks.get();
@@ -346,7 +347,9 @@ class JsonGatewayTest {
         assertEquals("{\"code\":13}", JsonMessages.print(Status.INTERNAL));
     }
 
-    /** Clients that leave are everyday life: no fault of the server, and no second answer. */
+    /**
+     * A disconnect is normal: it must not be recorded as a server error or cause a second response.
+     */
     @ParameterizedTest
     @CsvSource({"/v3/kv/range, '{\"key\":\"d2FpdA==\"}'", "/v3/maintenance/snapshot, '{}'"})
     void aClientThatWantsNoMoreIsToldSo(String path, String body) throws IOException {

@@ -35,8 +35,8 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.support.Ports;
 
 /**
- * A member of its own with etcd's services and their JSON form on a port: real store, real files,
- * real sockets.
+ * A single member that serves etcd's gRPC services and JSON gateway, with a real store, files and
+ * sockets.
  */
 final class EtcdNode implements AutoCloseable {
     static final int REQUEST_BYTES_MAX = 1_572_864;
@@ -98,9 +98,7 @@ final class EtcdNode implements AutoCloseable {
         return start(directory, Optional.empty());
     }
 
-    /**
-     * @param consensus what the services see of the group instead of the real one
-     */
+    /** Starts the member. If present, {@code consensus} replaces the real one for the services. */
     static EtcdNode start(Path directory, Optional<Consensus> consensus) throws Exception {
         InetSocketAddress peer = Loopback.candidate();
         List<String> urls = List.of("http://127.0.0.1:" + peer.getPort());
@@ -139,7 +137,7 @@ final class EtcdNode implements AutoCloseable {
         return new EtcdNode(runtime, consensus);
     }
 
-    /** What the call is refused with, as clients print it: code and text. */
+    /** Returns the code and message with which the call fails, as clients print them. */
     static String refusal(Executable call) {
         StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, call);
         return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription();

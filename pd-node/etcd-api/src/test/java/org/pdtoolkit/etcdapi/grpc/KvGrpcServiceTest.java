@@ -48,7 +48,7 @@ class KvGrpcServiceTest {
     private static EtcdNode node;
     private static KVGrpc.KVBlockingStub kv;
 
-    /** Keys of one test begin with it. */
+    /** A unique key prefix for each test. */
     private final String prefix = "t" + NEXT.incrementAndGet() + "/";
 
     @BeforeAll
@@ -189,7 +189,7 @@ class KvGrpcServiceTest {
             last = chunk.getRangeResponse();
             streamed.addAll(values(last));
             sizes.add(last.getKvsCount());
-            // Not seen: the revision is that of the first chunk.
+            // The stream must not see this write, because it reads at the first chunk's revision.
             put("k0", "late");
         }
         assertEquals(expected.subList(0, 34), streamed);
@@ -365,7 +365,8 @@ class KvGrpcServiceTest {
                             .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))
                             .build();
         }
-        // Not taken: the stub of this test could not read an answer that nests as deep.
+        // The nested branch is not executed, because the test's stub could not parse such a deep
+        // response.
         TxnRequest request =
                 nested.toBuilder()
                         .addCompare(Compare.newBuilder().setKey(key("none")).setVersion(1))
@@ -377,7 +378,9 @@ class KvGrpcServiceTest {
         }
     }
 
-    /** A write whose answer cannot be read would look as if it had failed. */
+    /**
+     * If the gateway could not parse the response, an applied write would appear to have failed.
+     */
     @ParameterizedTest
     @CsvSource({"1, 200", "49, 200", "50, 200", "51, 400", "67, 400", "20000, 400"})
     void throughTheGatewayTheyNestAsDeepAsItsReader(int levels, int status) throws IOException {
@@ -422,7 +425,7 @@ class KvGrpcServiceTest {
         assertTrue(answer.body().contains(says), answer.body());
     }
 
-    /** Measured with etcd: the key takes three bytes. */
+    /** The limits were measured against etcd with a three-byte key. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

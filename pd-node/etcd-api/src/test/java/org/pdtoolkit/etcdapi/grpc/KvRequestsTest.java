@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 class KvRequestsTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
-    /** Numbers as on the wire; -1 and 9 are in no version of etcd. */
+    /** The arguments are protobuf enum numbers. No etcd version defines -1 or 9. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

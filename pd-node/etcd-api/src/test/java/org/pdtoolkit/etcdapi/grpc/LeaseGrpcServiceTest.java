@@ -61,7 +61,7 @@ class LeaseGrpcServiceTest {
         leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
-    /** The shortest lease is two seconds. */
+    /** The minimum TTL is two seconds. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -163,7 +163,7 @@ class LeaseGrpcServiceTest {
         revoke(51);
     }
 
-    /** What a stream brings, in order. */
+    /** Collects the responses of a stream in order. */
     private static final class Answers implements StreamObserver<LeaseKeepAliveResponse> {
         private final LinkedBlockingQueue<String> seen = new LinkedBlockingQueue<>();
 

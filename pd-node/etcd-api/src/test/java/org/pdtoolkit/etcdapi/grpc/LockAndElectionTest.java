@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.v3lockpb.LockRequest;
 import org.pdtoolkit.wire.v3lockpb.LockResponse;
 import org.pdtoolkit.wire.v3lockpb.UnlockRequest;
 
-/** The Lock and Election services. */
+/** Tests the Lock and Election services. */
 @Timeout(60)
 class LockAndElectionTest {
     @TempDir static Path directory;
@@ -123,7 +123,7 @@ class LockAndElectionTest {
         long lease = lease();
         LockResponse held = lock("name", lease).get();
         assertEquals("name/" + Long.toHexString(lease), held.getKey().toStringUtf8());
-        // The same session has it already.
+        // Locking again with the same lease returns the same key.
         assertEquals(held.getKey(), lock("name", lease).get().getKey());
         unlock(held);
         assertTrue(lock("name", 0).get().getKey().toStringUtf8().startsWith("name/"));

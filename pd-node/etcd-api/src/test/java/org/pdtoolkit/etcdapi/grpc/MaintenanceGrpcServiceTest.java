@@ -51,7 +51,7 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
-/** Status, hashes, alarms and snapshots. */
+/** Tests status, hashes, alarms and snapshots. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
 class MaintenanceGrpcServiceTest {
     private static final int BLOB_BYTES = 32 << 10;
@@ -181,7 +181,10 @@ class MaintenanceGrpcServiceTest {
         aSnapshotComesInBlobsThatAddUpToItsDigest();
     }
 
-    /** Once there is room: the server hears later than the client that a call was cancelled. */
+    /**
+     * Starts a snapshot, retrying while the pool is full, because the server notices cancellations
+     * with a delay.
+     */
     private static Iterator<SnapshotResponse> snapshot() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true) {
@@ -198,7 +201,7 @@ class MaintenanceGrpcServiceTest {
         }
     }
 
-    /** Clients that do not read hold two threads and sixteen places for a minute. */
+    /** Clients that do not read occupy both threads and all sixteen queue slots for a minute. */
     @Test
     void moreSnapshotsThanThereIsRoomForAreRefused() throws Exception {
         put("filler", "f".repeat(1_000_000));

@@ -40,7 +40,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 
-/** What is checked before a service sees a call. */
+/** Tests the interceptors that run before the services. */
 class RulesTest {
     private static final RangeRequest RANGE =
             RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
@@ -95,7 +95,7 @@ class RulesTest {
         StreamObserver<LeaseKeepAliveRequest> open =
                 stub.withInterceptors(with("hasleader", "true")).leaseKeepAlive(end(wanting));
         StreamObserver<LeaseKeepAliveRequest> indifferent = stub.leaseKeepAlive(end(other));
-        // An answer shows that the stream was there before the leader went.
+        // Wait for a response to be sure that the stream is open before the leader is lost.
         open.onNext(LeaseKeepAliveRequest.newBuilder().setID(5).build());
         assertEquals(-1, ttlOf(5));
         GROUP.leaderId = 0;
@@ -144,7 +144,7 @@ class RulesTest {
                         .getIsLearner());
     }
 
-    /** Asked directly: gRPC's client does not send what is not ASCII. */
+    /** Calls the interceptor directly, because gRPC's client does not send non-ASCII metadata. */
     @Test
     void aClientVersionIsAnyUtf8() {
         for (String version : List.of("3.6", "", "h\u00f6her")) {
@@ -171,7 +171,7 @@ class RulesTest {
         return call.outcome;
     }
 
-    /** A call without a connection. */
+    /** A stub call without a connection. */
     private static final class RecordingCall extends ServerCall<byte[], byte[]> {
         private String outcome;
 

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.Event;
 
-/** One Watch stream, read by hand: as many responses as the test takes, and one ahead. */
+/** A Watch stream with manual flow control: it reads one response ahead of the test. */
 final class WatchClient implements AutoCloseable {
     private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
     final ClientCallStreamObserver<WatchRequest> requests;
@@ -55,7 +55,7 @@ final class WatchClient implements AutoCloseable {
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 
-    /** Opens a watch and takes the answer. */
+    /** Creates a watch and returns the response. */
     WatchResponse create(WatchCreateRequest.Builder create) throws InterruptedException {
         send(create);
         return take();
@@ -93,7 +93,7 @@ final class WatchClient implements AutoCloseable {
         throw new AssertionError("the stream ended: " + taken);
     }
 
-    /** The events of a response: {@code key=value@revision -key@revision}. */
+    /** Formats the events of a response as {@code key=value@revision -key@revision}. */
     static String text(WatchResponse response) {
         StringBuilder text = new StringBuilder();
         for (Event event : response.getEventsList()) {

@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest.FilterType;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
-/** Watches over gRPC. */
+/** Tests watches over gRPC. */
 class WatchGrpcServiceTest {
     @TempDir static Path directory;
     private static EtcdNode node;
@@ -205,7 +205,7 @@ class WatchGrpcServiceTest {
         assertEquals(newest, progress.getHeader().getRevision());
         client.create(key("p").setStartRevision(newest + 100));
         client.askProgress();
-        // No answer: one watch waits for the future.
+        // No progress response is sent, because one watch starts at a future revision.
         put("p", "2");
         assertEquals("p=2", text(client.take()));
     }
@@ -249,7 +249,7 @@ class WatchGrpcServiceTest {
         assertEquals(3, events);
     }
 
-    /** Far more than the transport and the queue of a stream hold. */
+    /** Writes far more than the transport and the stream's queue can hold. */
     @Test
     void aClientThatReadsLateMissesNothing() throws Exception {
         client.create(key("slow"));
@@ -290,7 +290,7 @@ class WatchGrpcServiceTest {
         assertEquals(watches, ids.size());
     }
 
-    /** As in etcd, the ends of the numbers are numbers like others. */
+    /** As in etcd, extreme values are valid watch ids and revisions. */
     @ParameterizedTest
     @ValueSource(longs = {Long.MAX_VALUE, Long.MAX_VALUE - 1, Long.MIN_VALUE})
     void idsAndFutureRevisionsAreTakenToTheEnd(long number) throws Exception {
@@ -305,7 +305,7 @@ class WatchGrpcServiceTest {
         client.cancel(0);
     }
 
-    /** As many as etcd: any number, but each a number of bytes that a message may have. */
+    /** As in etcd, a watch range is limited only by the message size. */
     @ParameterizedTest
     @CsvSource({"1, false", "1000000, false", "2097100, false", "2097152, true", "9000000, true"})
     void theRangeOfAWatchIsAsLongAsAMessage(int bytes, boolean refused) throws Exception {
