@@ -266,6 +266,6 @@ class StricterTlsTest {
                         Map.of());
 
         String text = assertInstanceOf(LoadResult.Exit.class, result).stderrText();
-        assertEquals(1, text.split(folder.resolve("crl") + " holds ", -1).length - 1, text);
+        assertEquals(1, text.split(folder.resolve("crl") + " contains ", -1).length - 1, text);
     }
 }

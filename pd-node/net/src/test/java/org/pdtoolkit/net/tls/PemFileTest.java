@@ -124,10 +124,10 @@ class PemFileTest {
                     TYPE                  | HEADERS                  | SAYS
                     ENCRYPTED PRIVATE KEY | ''                       | encrypted
                     RSA PRIVATE KEY       | 'Proc-Type: 4,ENCRYPTED' | encrypted
-                    RSA PRIVATE KEY       | ''                       | cannot be read
-                    EC PRIVATE KEY        | ''                       | cannot be read
-                    PRIVATE KEY           | ''                       | cannot be read
-                    CERTIFICATE           | ''                       | holds no private key
+                    RSA PRIVATE KEY       | ''                       | invalid private key
+                    EC PRIVATE KEY        | ''                       | invalid private key
+                    PRIVATE KEY           | ''                       | invalid private key
+                    CERTIFICATE           | ''                       | contains no private key
                     """)
     void anUnusableKeyIsRefusedWithTheReason(String type, String headers, String says) {
         String text =
