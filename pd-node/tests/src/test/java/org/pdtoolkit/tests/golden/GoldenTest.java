@@ -101,9 +101,15 @@ class GoldenTest {
     }
 
     private static boolean isSelected(Scenario scenario) {
-        String pattern = SELECTION.replace("*", ".*").replace(',', '|');
-        return Stream.of(scenario.set().id(), scenario.name(), scenario.toString())
-                .anyMatch(name -> name.matches(pattern));
+        for (String name : SELECTION.split(",", -1)) {
+            boolean isSet =
+                    Stream.of(RecordingSet.values()).anyMatch(set -> set.id().equals(name));
+            String pattern = isSet ? name + "/*" : name.contains("/") ? name : "*/" + name;
+            if (scenario.toString().matches(pattern.replace("*", ".*"))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void verify(Replay replay, Replay.Result first) throws Exception {
