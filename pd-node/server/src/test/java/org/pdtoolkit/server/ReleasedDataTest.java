@@ -85,7 +85,7 @@ class ReleasedDataTest {
     }
 
     private static void assumePresent(Path file) {
-        assumeTrue(Files.exists(file), "no data of earlier releases in any " + RELEASES);
+        assumeTrue(Files.exists(file), "shared folder not found: " + RELEASES);
     }
 
     private static String backendOf(Path archive) {

@@ -102,8 +102,7 @@ class GoldenTest {
 
     private static boolean isSelected(Scenario scenario) {
         for (String name : SELECTION.split(",", -1)) {
-            boolean isSet =
-                    Stream.of(RecordingSet.values()).anyMatch(set -> set.id().equals(name));
+            boolean isSet = Stream.of(RecordingSet.values()).anyMatch(set -> set.id().equals(name));
             String pattern = isSet ? name + "/*" : name.contains("/") ? name : "*/" + name;
             if (scenario.toString().matches(pattern.replace("*", ".*"))) {
                 return true;

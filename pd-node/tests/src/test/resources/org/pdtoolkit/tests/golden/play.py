@@ -197,6 +197,10 @@ def play_etcd(job, shared):
             actual = super().do_boot(case)
             if case.get("stay") and not actual["ended"]:
                 self.await_listening(case["node"])
+                if any(flag.startswith("--proxy") for flag in case.get("flags", [])):
+                    # A proxy responds with 503 until it has fetched the member list.
+                    probe = {"url": self.c.client[case["node"]] + "/version"}
+                    wait_until(lambda: self.do_http(probe)["status"] == 200, START_TIMEOUT)
             return actual
 
         def do_node(self, case):
