@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.cluster.operator.LongRequests;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -20,6 +21,7 @@ import org.pdtoolkit.pdapi.grpc.region.RegionFollower;
 import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
 import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
+import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
@@ -85,19 +87,23 @@ final class RegionWiring implements Wiring {
         PdCluster bootstrap = placement.cluster();
         PdScheduling scheduling = cluster.scheduling();
         BackgroundPool readPool = cluster.readPool();
+        RegionStatistics statistics = new RegionStatistics(scheduling);
+        SystemClock clock = SystemClock.INSTANCE;
+        GoTimes times = new GoTimes(clock::wallMillis, clock::monotonicMillis);
         return List.of(
+                new HotEndpoints(bootstrap, statistics, times),
                 new HotHistoryEndpoints(bootstrap, hotHistory),
                 new RegionEndpoints(
                         this::knowsAllRegions,
                         scheduling,
                         new KeyspaceDirectory(scheduling::records),
                         readPool),
-                new RegionCheckEndpoints(bootstrap, scheduling, readPool),
-                new RegionStatsEndpoints(bootstrap, scheduling, readPool),
+                new RegionCheckEndpoints(bootstrap, statistics, readPool),
+                new RegionStatsEndpoints(bootstrap, scheduling, statistics, readPool),
                 new RegionWorkEndpoints(
                         bootstrap,
                         scheduling,
-                        new RegionRequests(new LongRequests(scheduling, node.threads().timer()))),
+                        new RegionRequests(scheduling, node.threads().timer())),
                 new CacheEndpoints(bootstrap, cluster.running(), this::resync));
     }
 

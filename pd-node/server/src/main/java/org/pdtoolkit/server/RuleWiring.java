@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
+import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.http.rule.AffinityEndpoints;
@@ -30,9 +31,9 @@ final class RuleWiring implements Wiring {
         LongSupplier wallMillis = SystemClock.INSTANCE::wallMillis;
         Executor readPool = cluster.readPool().executor();
         return List.of(
-                new RuleEndpoints(
-                        bootstrap, scheduling, new RuleRequests(scheduling, wallMillis), readPool),
-                new LabelEndpoints(bootstrap, scheduling, wallMillis, readPool),
-                new AffinityEndpoints(bootstrap, scheduling, new AffinityRequests(wallMillis)));
+                new RuleEndpoints(bootstrap, new RuleRequests(scheduling, wallMillis), readPool),
+                new LabelEndpoints(
+                        bootstrap, scheduling, new LabelRequests(scheduling), wallMillis, readPool),
+                new AffinityEndpoints(bootstrap, new AffinityRequests(scheduling, wallMillis)));
     }
 }

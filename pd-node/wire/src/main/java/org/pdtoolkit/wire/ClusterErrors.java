@@ -168,7 +168,7 @@ public enum ClusterErrors implements ErrorRow {
     SCATTER_REGION_UNKNOWN(
             "PD-1663",
             unknown().named("region:ErrRegionNotFound"),
-            "region %%v not found",
+            "region %s not found",
             Hints.REGION),
     SCATTER_NOTHING(
             "PD-1664", unknown().named("scatter:ErrEmptyRegion"), "empty region", Hints.REGION),

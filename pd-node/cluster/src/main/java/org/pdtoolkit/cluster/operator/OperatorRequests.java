@@ -20,71 +20,211 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * Starts operators that people ask for by name. They are urgent: no limit of a store holds them up.
+ * The operators that an administrator or a client can request. Admin operators are urgent: store
+ * limits do not delay them.
  *
- * <p>Source: {@code HandleOperatorCreation} in PD's {@code pkg/schedule/handler/handler.go}, whose
- * order of checks it keeps.
+ * <p>Source: {@code HandleOperatorCreation} in PD's {@code pkg/schedule/handler/handler.go}.
+ * Requests are validated in the same order.
  */
 public final class OperatorRequests {
-    private static final String REGION = "region_id";
-    private static final String NO_REGION = "missing region id";
-    private static final String TO_STORE = "invalid store id to transfer peer to";
 
     private OperatorRequests() {}
 
-    /** A request that is complete, but was not yet compared with the cluster. */
-    @FunctionalInterface
-    public interface Request {
+    /** A parsed request that has not yet been validated against the cluster state. */
+    public sealed interface Request {
         /**
-         * Thread: "regions".
+         * Validates the request and starts its operator. Thread: "regions".
          *
-         * @throws Refusal it does not go with the cluster as it is
-         * @throws OperatorRefused so says the scheduling core
+         * @throws Refusal if the request conflicts with the current cluster state
+         * @throws OperatorRefused if the operator cannot be built
          */
         void start(Scheduling state);
     }
 
+    /** Transfers leadership to the voter on another store. */
+    public record TransferLeader(long regionId, long toStore) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Region region = region(state.cluster(), regionId);
+            Peer peer = region.peerOn(toStore);
+            if (peer == null || peer.isLearner()) {
+                throw noPeer("voter", toStore);
+            }
+            Operator operator =
+                    Orders.transferLeader(
+                            state.cluster(), region, "admin-transfer-leader", toStore, Kind.ADMIN);
+            add(state, List.of(operator));
+        }
+    }
+
     /**
-     * @param body the request's fields
-     * @throws Refusal something is missing
+     * Moves all peers of a region to the given stores.
+     *
+     * @param roles the role by store id; null means voter and is allowed only while placement rules
+     *     are disabled
      */
-    public static Request of(Map<String, Object> body) {
-        if (!(body.get("name") instanceof String name)) {
-            throw new Refusal(RequestErrors.OPERATOR_FIELD, "missing operator name");
+    public record TransferRegion(long regionId, Map<Long, Rule.Role> roles) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Cluster cluster = state.cluster();
+            Region region = region(cluster, regionId);
+            if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                    && roles.containsValue(null)) {
+                throw new Refusal(RequestErrors.ROLES_MISSING);
+            }
+            roles.keySet().forEach(id -> checkStore(cluster, id));
+            Map<Long, Rule.Role> targets = new TreeMap<>(Long::compareUnsigned);
+            roles.forEach((id, role) -> targets.put(id, role == null ? Rule.Role.VOTER : role));
+            Operator operator =
+                    Orders.moveRegion(cluster, region, "admin-move-region", targets, Kind.ADMIN);
+            add(state, List.of(operator));
         }
-        return switch (name) {
-            case "transfer-leader" -> transferLeader(body);
-            case "transfer-region" -> transferRegion(body);
-            case "transfer-peer" -> transferPeer(body);
-            case "add-peer" -> addPeer(body, "admin-add-peer", PeerRole.VOTER);
-            case "add-learner" -> addPeer(body, "admin-add-learner", PeerRole.LEARNER);
-            case "remove-peer" -> removePeer(body);
-            case "merge-region" -> merge(body);
-            case "split-region" -> split(body);
-            case "scatter-region" -> scatter(body);
-            default -> throw new Refusal(RequestErrors.OPERATOR_FIELD, "unknown operator");
-        };
     }
 
-    private static long number(Map<String, Object> body, String name, String missing) {
-        Long id = Ids.of(body.get(name));
-        if (id == null) {
-            throw new Refusal(
-                    RequestErrors.OPERATOR_FIELD,
-                    body.get(name) instanceof Number
-                            ? "invalid " + name + ": expected an unsigned 64-bit integer"
-                            : missing);
+    /** Moves one peer to another store and keeps its role. */
+    public record TransferPeer(long regionId, long fromStore, long toStore) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Cluster cluster = state.cluster();
+            Region region = region(cluster, regionId);
+            Peer old = region.peerOn(fromStore);
+            if (old == null) {
+                throw noPeer("peer", fromStore);
+            }
+            checkStore(cluster, toStore);
+            Peer peer = new Peer(0, toStore, old.role(), old.witness());
+            Operator operator =
+                    Orders.movePeer(
+                            cluster, region, "admin-move-peer", fromStore, peer, Kind.ADMIN);
+            add(state, List.of(operator));
         }
-        return id;
     }
 
-    private static void start(Scheduling state, List<Operator> operators) {
+    /** Adds a voter or a learner. */
+    public record AddPeer(long regionId, long storeId, PeerRole role) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Cluster cluster = state.cluster();
+            Region region = region(cluster, regionId);
+            if (region.peerOn(storeId) != null) {
+                throw new Refusal(RequestErrors.PEER_EXISTS, Long.toUnsignedString(storeId));
+            }
+            checkStore(cluster, storeId);
+            String description = role == PeerRole.LEARNER ? "admin-add-learner" : "admin-add-peer";
+            Peer peer = new Peer(0, storeId, role, false);
+            add(state, List.of(Orders.addPeer(cluster, region, description, peer, Kind.ADMIN)));
+        }
+    }
+
+    /** Removes the region's peer from a store. */
+    public record RemovePeer(long regionId, long storeId) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Region region = region(state.cluster(), regionId);
+            if (region.peerOn(storeId) == null) {
+                throw noPeer("peer", storeId);
+            }
+            Operator operator =
+                    Orders.removePeer(
+                            state.cluster(), region, "admin-remove-peer", storeId, Kind.ADMIN);
+            add(state, List.of(operator));
+        }
+    }
+
+    /** Merges a region into an adjacent region. Both must be healthy and fully replicated. */
+    public record Merge(long sourceId, long targetId) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Cluster cluster = state.cluster();
+            Region source = region(cluster, sourceId);
+            Region target = region(cluster, targetId);
+            for (Region one : List.of(source, target)) {
+                if (!one.healthy() || !Replicas.fullyReplicated(cluster, one)) {
+                    throw new Refusal(
+                            RequestErrors.REGION_ABNORMAL, Long.toUnsignedString(one.id()));
+                }
+            }
+            if (!follows(source, target) && !follows(target, source)) {
+                throw new Refusal(RequestErrors.REGION_NOT_ADJACENT);
+            }
+            add(state, Orders.mergePair(cluster, source, target, "admin-merge-region", Kind.ADMIN));
+        }
+    }
+
+    /**
+     * Splits a region. As in PD, the policy and the keys are parsed only after the region is found.
+     */
+    public record Split(long regionId, String policyName, List<String> hexKeys) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Cluster cluster = state.cluster();
+            Region region = region(cluster, regionId);
+            Command.SplitPolicy policy = policy(policyName);
+            List<Bytes> keys = new ArrayList<>();
+            if (policy == Command.SplitPolicy.USE_KEY) {
+                hexKeys.forEach(hex -> keys.add(key(hex)));
+                checkSplitKeys(region, keys);
+            }
+            Operator operator =
+                    Orders.split(cluster, region, "admin-split-region", policy, keys, Kind.ADMIN);
+            add(state, List.of(operator));
+        }
+    }
+
+    /** Scatters one region on request of an administrator. Hot regions are rejected. */
+    public record ScatterRegion(long regionId, String group) implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Region region = region(state.cluster(), regionId);
+            if (state.cluster().hot().hot(regionId)) {
+                throw new Refusal(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
+            }
+            Operator operator = state.scatter().scatter(region, group, false);
+            if (operator != null && !state.scatter().start(operator)) {
+                throw new Refusal(RequestErrors.OPERATOR_EXISTS);
+            }
+        }
+    }
+
+    /**
+     * Scatters one region for the single-region form of the {@code ScatterRegion} call, which old
+     * clients use.
+     *
+     * @param fallback the client's copy of the region, used if the region is not cached yet; may be
+     *     null
+     */
+    public record LegacyScatter(
+            long regionId, Region fallback, String group, boolean skipStoreLimit)
+            implements Request {
+        @Override
+        public void start(Scheduling state) {
+            Region cached = state.cluster().regions().get(regionId);
+            Region region = cached == null ? fallback : cached;
+            if (region == null) {
+                throw new Refusal(ClusterErrors.OPERATOR_REGION_UNKNOWN);
+            }
+            Operator operator;
+            try {
+                operator = state.scatter().scatter(region, group, skipStoreLimit);
+            } catch (OperatorRefused e) {
+                if (e.passing()) {
+                    throw e;
+                }
+                throw new Refusal(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
+            }
+            if (operator != null && !state.scatter().start(operator)) {
+                throw new Refusal(ClusterErrors.OPERATOR_NOT_ADDED);
+            }
+        }
+    }
+
+    private static void add(Scheduling state, List<Operator> operators) {
         if (!state.operators().add(operators)) {
             throw new Refusal(RequestErrors.OPERATOR_EXISTS);
         }
@@ -116,197 +256,9 @@ public final class OperatorRequests {
         return new Refusal(RequestErrors.NO_PEER, what, Long.toUnsignedString(storeId));
     }
 
-    private static Request transferLeader(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        long to = number(body, "to_store_id", "missing store id to transfer leader to");
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            Peer peer = region.peerOn(to);
-            if (peer == null || peer.isLearner()) {
-                throw noPeer("voter", to);
-            }
-            start(
-                    state,
-                    List.of(
-                            Orders.transferLeader(
-                                    state.cluster(),
-                                    region,
-                                    "admin-transfer-leader",
-                                    to,
-                                    Kind.ADMIN)));
-        };
-    }
-
-    private static Request transferRegion(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        List<Long> ids = Ids.ofList(body.get("to_store_ids"));
-        if (ids == null) {
-            throw new Refusal(
-                    RequestErrors.OPERATOR_FIELD, "invalid store ids to transfer region to");
-        }
-        if (ids.isEmpty()) {
-            throw new Refusal(
-                    RequestErrors.OPERATOR_FIELD, "missing store ids to transfer region to");
-        }
-        List<?> roles = body.get("peer_roles") instanceof List<?> given ? given : List.of();
-        Map<Long, Rule.Role> wanted = new TreeMap<>(Long::compareUnsigned);
-        for (int i = 0; i < ids.size(); i++) {
-            Object role = roles.size() == ids.size() ? roles.get(i) : null;
-            wanted.put(
-                    ids.get(i), role instanceof String text && !text.isEmpty() ? role(text) : null);
-        }
-        return state -> {
-            Cluster cluster = state.cluster();
-            Region region = region(cluster, regionId);
-            if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
-                    && wanted.containsValue(null)) {
-                throw new Refusal(RequestErrors.ROLES_MISSING);
-            }
-            wanted.keySet().forEach(id -> checkStore(cluster, id));
-            wanted.replaceAll((id, role) -> role == null ? Rule.Role.VOTER : role);
-            start(
-                    state,
-                    List.of(
-                            Orders.moveRegion(
-                                    cluster, region, "admin-move-region", wanted, Kind.ADMIN)));
-        };
-    }
-
-    private static Rule.Role role(String name) {
-        return Rule.Role.of(name)
-                .orElseThrow(
-                        () ->
-                                new Refusal(
-                                        RequestErrors.OPERATOR_FIELD,
-                                        "invalid peer role '"
-                                                + name
-                                                + "': expected leader, voter,"
-                                                + " follower or learner"));
-    }
-
-    private static Request transferPeer(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        long from = number(body, "from_store_id", "invalid store id to transfer peer from");
-        long to = number(body, "to_store_id", TO_STORE);
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            Peer old = region.peerOn(from);
-            if (old == null) {
-                throw noPeer("peer", from);
-            }
-            checkStore(state.cluster(), to);
-            start(
-                    state,
-                    List.of(
-                            Orders.movePeer(
-                                    state.cluster(),
-                                    region,
-                                    "admin-move-peer",
-                                    from,
-                                    new Peer(0, to, old.role(), old.witness()),
-                                    Kind.ADMIN)));
-        };
-    }
-
-    private static Request addPeer(Map<String, Object> body, String description, PeerRole role) {
-        long regionId = number(body, REGION, NO_REGION);
-        long storeId = number(body, "store_id", TO_STORE);
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            if (region.peerOn(storeId) != null) {
-                throw new Refusal(RequestErrors.PEER_EXISTS, Long.toUnsignedString(storeId));
-            }
-            checkStore(state.cluster(), storeId);
-            start(
-                    state,
-                    List.of(
-                            Orders.addPeer(
-                                    state.cluster(),
-                                    region,
-                                    description,
-                                    new Peer(0, storeId, role, false),
-                                    Kind.ADMIN)));
-        };
-    }
-
-    private static Request removePeer(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        long storeId = number(body, "store_id", TO_STORE);
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            if (region.peerOn(storeId) == null) {
-                throw noPeer("peer", storeId);
-            }
-            start(
-                    state,
-                    List.of(
-                            Orders.removePeer(
-                                    state.cluster(),
-                                    region,
-                                    "admin-remove-peer",
-                                    storeId,
-                                    Kind.ADMIN)));
-        };
-    }
-
-    private static Request merge(Map<String, Object> body) {
-        long sourceId = number(body, "source_region_id", NO_REGION);
-        long targetId = number(body, "target_region_id", "invalid target region id to merge to");
-        return state -> {
-            Cluster cluster = state.cluster();
-            Region source = region(cluster, sourceId);
-            Region target = region(cluster, targetId);
-            for (Region one : List.of(source, target)) {
-                if (!one.healthy() || !Replicas.fullyReplicated(cluster, one)) {
-                    throw new Refusal(
-                            RequestErrors.REGION_ABNORMAL, Long.toUnsignedString(one.id()));
-                }
-            }
-            if (!follows(source, target) && !follows(target, source)) {
-                throw new Refusal(RequestErrors.REGION_NOT_ADJACENT);
-            }
-            start(
-                    state,
-                    Orders.mergePair(cluster, source, target, "admin-merge-region", Kind.ADMIN));
-        };
-    }
-
     /** The first region and the last one both have an empty key, but are no neighbours. */
     private static boolean follows(Region next, Region before) {
         return !next.startKey().isEmpty() && next.startKey().equals(before.endKey());
-    }
-
-    private static Request split(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        if (!(body.get("policy") instanceof String name)) {
-            throw new Refusal(RequestErrors.OPERATOR_FIELD, "missing split policy");
-        }
-        List<String> texts = new ArrayList<>();
-        for (Object key : body.get("keys") instanceof List<?> given ? given : List.of()) {
-            if (!(key instanceof String text)) {
-                throw new Refusal(RequestErrors.OPERATOR_FIELD, "bad format keys");
-            }
-            texts.add(text);
-        }
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            Command.SplitPolicy policy = policy(name);
-            List<Bytes> keys = new ArrayList<>();
-            if (policy == Command.SplitPolicy.USE_KEY) {
-                texts.forEach(text -> keys.add(key(text)));
-                checkSplitKeys(region, keys);
-            }
-            start(
-                    state,
-                    List.of(
-                            Orders.split(
-                                    state.cluster(),
-                                    region,
-                                    "admin-split-region",
-                                    policy,
-                                    keys,
-                                    Kind.ADMIN)));
-        };
     }
 
     /** TiKV refuses the whole split otherwise, and the operator would only time out. */
@@ -345,20 +297,5 @@ public final class OperatorRequests {
         } catch (IllegalArgumentException e) {
             throw new Refusal(RequestErrors.SPLIT_KEY, hex);
         }
-    }
-
-    private static Request scatter(Map<String, Object> body) {
-        long regionId = number(body, REGION, NO_REGION);
-        String group = body.get("group") instanceof String text ? text : "";
-        return state -> {
-            Region region = region(state.cluster(), regionId);
-            if (state.cluster().hot().hot(regionId)) {
-                throw new Refusal(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
-            }
-            Operator operator = state.scatter().scatter(region, group, false);
-            if (operator != null && !state.scatter().start(operator)) {
-                throw new Refusal(RequestErrors.OPERATOR_EXISTS);
-            }
-        };
     }
 }

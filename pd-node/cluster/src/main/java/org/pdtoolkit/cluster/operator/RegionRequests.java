@@ -1,13 +1,19 @@
 package org.pdtoolkit.cluster.operator;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.ScatterRequest;
 import org.pdtoolkit.schedule.scheduler.SplitRequest;
 
@@ -20,10 +26,49 @@ public final class RegionRequests {
     private static final Logger LOG = LogManager.getLogger(RegionRequests.class);
     private static final int TRIES = 50;
 
+    private final PdScheduling cluster;
     private final LongRequests requests;
 
-    public RegionRequests(LongRequests requests) {
-        this.requests = requests;
+    public RegionRequests(PdScheduling cluster, ScheduledExecutorService timer) {
+        this.cluster = cluster;
+        this.requests = new LongRequests(cluster, timer);
+    }
+
+    /**
+     * Makes the checkers visit the regions in the key ranges ahead of the patrol.
+     *
+     * @param limit maximum number of regions per range; 0 or less means all
+     */
+    public CompletableFuture<Void> accelerate(List<KeySpan> spans, int limit) {
+        return cluster.ask(
+                state -> {
+                    for (KeySpan span : spans) {
+                        for (Region region : state.cluster().regions().scan(span, limit)) {
+                            state.patrol().lookSoon(region.id());
+                        }
+                    }
+                    return null;
+                });
+    }
+
+    /** Returns the region's running or recently ended operator, or null if there is none. */
+    public CompletableFuture<OperatorInfo> findOperator(long regionId) {
+        return cluster.ask(
+                state -> {
+                    Operator operator = OperatorControl.find(state, regionId);
+                    return operator == null ? null : OperatorInfo.of(operator);
+                });
+    }
+
+    /**
+     * Returns whether at least one of the regions is cached. Fails unless this member runs the
+     * cluster.
+     */
+    public CompletableFuture<Boolean> anyExists(Collection<Long> regionIds) {
+        return cluster.ask(
+                state ->
+                        regionIds.stream()
+                                .anyMatch(id -> state.cluster().regions().get(id) != null));
     }
 
     /**

@@ -13,6 +13,7 @@ import org.pdtoolkit.cluster.record.SchedulerList;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
@@ -25,8 +26,6 @@ import org.pdtoolkit.wire.RequestErrors;
 
 /** Lets the schedulers follow the stored list of them and what each of them keeps for itself. */
 public final class SchedulerRecords implements RecordReader {
-    /** Prefix of what schedulers keep, JSON, by their names. */
-    private static final String CONFIGS = "scheduler_config/";
 
     /** Of one scheduler's record after a request. Every change rewrites the whole record. */
     static final int RECORD_BYTES_MAX = 1 << 20;
@@ -36,13 +35,13 @@ public final class SchedulerRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(Records.CONFIG, CONFIGS);
+        return List.of(KeyPath.CONFIG, KeyPath.SCHEDULER_CONFIGS);
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (path.startsWith(CONFIGS)) {
-            parse(path.substring(CONFIGS.length()), value);
+        if (path.startsWith(KeyPath.SCHEDULER_CONFIGS)) {
+            parse(path.substring(KeyPath.SCHEDULER_CONFIGS.length()), value);
         }
     }
 
@@ -52,10 +51,10 @@ public final class SchedulerRecords implements RecordReader {
         Failures failures = into.cluster().failures();
         Map<String, Map<String, Object>> configs = new TreeMap<>();
         Set<String> invalid = new TreeSet<>();
-        records.under(CONFIGS)
+        records.under(KeyPath.SCHEDULER_CONFIGS)
                 .forEach(
                         (path, json) -> {
-                            String name = path.substring(CONFIGS.length());
+                            String name = path.substring(KeyPath.SCHEDULER_CONFIGS.length());
                             try {
                                 configs.put(name, parse(name, json));
                             } catch (IllegalArgumentException | SchedulerRefused e) {
@@ -71,9 +70,9 @@ public final class SchedulerRecords implements RecordReader {
         List<String> problems =
                 into.schedulers()
                         .follow(SchedulerList.of(ConfigDocument.of(records)), configs, invalid);
-        if (!problems.isEmpty() && !failures.isInvalid(Records.CONFIG)) {
+        if (!problems.isEmpty() && !failures.isInvalid(KeyPath.CONFIG)) {
             failures.invalidRecord(
-                    Records.CONFIG,
+                    KeyPath.CONFIG,
                     "schedule.schedulers-v2 lists schedulers that cannot run: "
                             + problems
                             + "; remove them or add them again");
@@ -102,7 +101,7 @@ public final class SchedulerRecords implements RecordReader {
         ConfigDocument changed = config.with(ScheduleRows.SCHEDULERS_V2, changes.list());
         Change.Writes writes = new Change.Writes();
         if (!changed.encode().equals(config.encode())) {
-            writes.put(Records.CONFIG, changed.encode());
+            writes.put(KeyPath.CONFIG, changed.encode());
         }
         return writes(changes.configs(), writes);
     }
@@ -123,9 +122,9 @@ public final class SchedulerRecords implements RecordReader {
         configs.forEach(
                 (name, config) -> {
                     if (config.isEmpty()) {
-                        writes.delete(CONFIGS + name);
+                        writes.delete(KeyPath.SCHEDULER_CONFIGS + name);
                     } else {
-                        writes.put(CONFIGS + name, JsonTree.encode(config));
+                        writes.put(KeyPath.SCHEDULER_CONFIGS + name, JsonTree.encode(config));
                     }
                 });
         return writes;

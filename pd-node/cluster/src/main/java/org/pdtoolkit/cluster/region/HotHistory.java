@@ -10,10 +10,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,7 +20,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.kv.KvError;
@@ -59,7 +55,7 @@ public final class HotHistory {
     private long writtenMillis;
 
     /** What was hot at one moment. */
-    private record Moment(List<Map<String, Object>> regions, long keptDays) {}
+    private record Moment(List<HotRegionEntry> regions, long keptDays) {}
 
     /**
      * @param folder may not be there yet
@@ -93,14 +89,14 @@ public final class HotHistory {
     }
 
     private static Moment look(Scheduling state, long now) {
-        List<Map<String, Object>> regions = new ArrayList<>();
+        List<HotRegionEntry> regions = new ArrayList<>();
         for (Traffic traffic : Traffic.values()) {
             for (StoreLoad store : state.cluster().hot().asPeers(traffic)) {
                 for (HotPeer hot : store.peers()) {
                     Region region = state.cluster().regions().get(hot.regionId());
                     Peer peer = region == null ? null : region.peerOn(hot.storeId());
                     if (peer != null) {
-                        regions.add(line(hot, region, peer, now));
+                        regions.add(HotRegionEntry.of(hot, region, peer, now));
                     }
                 }
             }
@@ -109,33 +105,14 @@ public final class HotHistory {
                 regions, state.cluster().settings().count(Setting.HOT_REGIONS_RESERVED_DAYS));
     }
 
-    private static Map<String, Object> line(HotPeer hot, Region region, Peer peer, long now) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("update_time", now);
-        line.put("region_id", hot.regionId());
-        line.put("peer_id", peer.id());
-        line.put("store_id", hot.storeId());
-        line.put("is_leader", hot.leads());
-        line.put("is_learner", peer.isLearner());
-        line.put("hot_region_type", hot.traffic().name().toLowerCase(Locale.ROOT));
-        line.put("hot_degree", (long) hot.degree());
-        line.put("flow_bytes", hot.loads().bytes());
-        line.put("flow_cpu", hot.loads().cpu());
-        line.put("key_rate", hot.loads().keys());
-        line.put("query_rate", hot.loads().queries());
-        line.put("start_key", region.startKey().toHex().toUpperCase(Locale.ROOT));
-        line.put("end_key", region.endKey().toHex().toUpperCase(Locale.ROOT));
-        return line;
-    }
-
     private static LocalDate day(long millis) {
         return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
     }
 
     private synchronized Void write(Moment moment, long now) {
         StringBuilder lines = new StringBuilder();
-        for (Map<String, Object> region : moment.regions()) {
-            lines.append(JsonTree.encode(region).toUtf8()).append('\n');
+        for (HotRegionEntry region : moment.regions()) {
+            lines.append(JsonTree.encode(HotRegionJson.toJson(region)).toUtf8()).append('\n');
         }
         try {
             Files.createDirectories(folder);
@@ -181,13 +158,13 @@ public final class HotHistory {
      *
      * @param from unix milliseconds, as is the next one; both belong to it
      */
-    public CompletableFuture<List<Map<?, ?>>> find(
-            long from, long until, Predicate<Map<?, ?>> wanted) {
+    public CompletableFuture<List<HotRegionEntry>> find(
+            long from, long until, Predicate<HotRegionEntry> wanted) {
         long last = Math.min(until, unixMillis.getAsLong());
         long first = Math.min(from, last);
         return onDisk(
                 () -> {
-                    List<Map<?, ?>> found = new ArrayList<>();
+                    List<HotRegionEntry> found = new ArrayList<>();
                     try {
                         for (LocalDate day : days()) {
                             if (!day.isBefore(day(first)) && !day.isAfter(day(last))) {
@@ -213,29 +190,20 @@ public final class HotHistory {
             LocalDate day,
             long from,
             long until,
-            Predicate<Map<?, ?>> wanted,
-            List<Map<?, ?>> found)
+            Predicate<HotRegionEntry> wanted,
+            List<HotRegionEntry> found)
             throws IOException {
         try (Stream<String> lines = Files.lines(file(day), StandardCharsets.UTF_8)) {
             lines.forEach(
                     text -> {
-                        Map<?, ?> line = parsed(text);
-                        if (line.get("update_time") instanceof Long at
-                                && at >= from
-                                && at <= until
-                                && wanted.test(line)) {
-                            found.add(line);
+                        HotRegionEntry entry = HotRegionJson.parse(text);
+                        if (entry != null
+                                && entry.updateTime() >= from
+                                && entry.updateTime() <= until
+                                && wanted.test(entry)) {
+                            found.add(entry);
                         }
                     });
-        }
-    }
-
-    /** Empty for half a line, which a crash may leave. */
-    private static Map<?, ?> parsed(String line) {
-        try {
-            return JsonTree.parse(Bytes.utf8(line)) instanceof Map<?, ?> fields ? fields : Map.of();
-        } catch (IllegalArgumentException torn) {
-            return Map.of();
         }
     }
 }

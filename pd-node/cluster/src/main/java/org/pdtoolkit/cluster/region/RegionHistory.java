@@ -4,7 +4,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
  * The last changes of regions, numbered. Leader and followers number them alike, so that a follower
@@ -19,6 +22,30 @@ public final class RegionHistory {
 
     private final ArrayDeque<Region> changes = new ArrayDeque<>();
     private long next;
+
+    /**
+     * The point from which a follower is synchronized.
+     *
+     * @param next the index of the first change to send
+     * @param snapshot the regions to send before that change, or null if no full sync is needed
+     * @param upToDate whether the follower already has every change
+     */
+    public record SyncStart(long next, RegionReads snapshot, boolean upToDate) {}
+
+    /**
+     * Chooses between an incremental and a full sync. The index and the snapshot are read together
+     * on the "regions" thread, so no change can fall between them.
+     *
+     * @param from the index of the first change that the follower lacks; 0 requests a full sync
+     */
+    public CompletableFuture<SyncStart> startSync(PdScheduling cluster, long from) {
+        return cluster.ask(
+                state ->
+                        from != 0 && since(from, 1) != null
+                                ? new SyncStart(from, null, from == next())
+                                : new SyncStart(
+                                        next(), state.cluster().regions().snapshot(), false));
+    }
 
     /** Number of the next change. */
     public synchronized long next() {

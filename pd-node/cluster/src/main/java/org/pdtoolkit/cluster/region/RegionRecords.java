@@ -6,6 +6,7 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Region;
@@ -17,11 +18,10 @@ import org.pdtoolkit.schedule.region.RegionValidator;
  * where nothing else is known.
  */
 public final class RegionRecords implements RecordReader {
-    private static final String REGIONS = "raft/r/";
 
     @Override
     public List<String> paths() {
-        return List.of(REGIONS);
+        return List.of(KeyPath.REGIONS);
     }
 
     @Override

@@ -10,22 +10,21 @@ import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.AffinityGroup;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Lets the groups of regions that lie together follow the stored ones. */
 public final class AffinityRecords implements RecordReader {
-    /** Prefix of the groups, JSON, by id. Their keys are those of a label rule. */
-    private static final String GROUPS = "affinity_groups/";
 
     static String path(String id) {
-        return GROUPS + id;
+        return KeyPath.AFFINITY_GROUPS + id;
     }
 
     @Override
     public List<String> paths() {
-        return List.of(GROUPS);
+        return List.of(KeyPath.AFFINITY_GROUPS);
     }
 
     @Override
@@ -44,7 +43,9 @@ public final class AffinityRecords implements RecordReader {
             } catch (IllegalArgumentException e) {
                 into.cluster().failures().invalidRecord(path, e.getMessage());
             }
-            into.cluster().affinity().follow(path.substring(GROUPS.length()), group);
+            into.cluster()
+                    .affinity()
+                    .follow(path.substring(KeyPath.AFFINITY_GROUPS.length()), group);
         }
     }
 

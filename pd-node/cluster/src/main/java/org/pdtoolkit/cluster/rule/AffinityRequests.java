@@ -6,9 +6,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.pdtoolkit.placement.Change;
@@ -27,12 +29,12 @@ import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Changes groups of regions that lie together as clients ask for it, all at once or not at all.
- * Every method decides for {@link PdScheduling#change} and throws a {@link Refusal}.
+ * Reads and changes affinity groups. Each change is atomic, and fails with a {@link Refusal} if the
+ * request is invalid.
  *
  * <p>Source: PD's {@code pkg/schedule/affinity/txn.go}.
  *
- * <p>Thread: "regions".
+ * <p>Thread: any; never blocks.
  */
 public final class AffinityRequests {
     private static final Pattern ID = Pattern.compile("[-A-Za-z0-9_]{1,64}");
@@ -40,10 +42,56 @@ public final class AffinityRequests {
     private static final Comparator<KeySpan> BY_KEYS =
             Comparator.comparing(KeySpan::start).thenComparing(KeySpan::end);
 
+    private final PdScheduling cluster;
     private final LongSupplier unixMillis;
 
-    public AffinityRequests(LongSupplier unixMillis) {
+    public AffinityRequests(PdScheduling cluster, LongSupplier unixMillis) {
+        this.cluster = cluster;
         this.unixMillis = unixMillis;
+    }
+
+    public CompletableFuture<List<AffinityGroups.View>> all() {
+        return cluster.ask(state -> state.cluster().affinity().all());
+    }
+
+    /** Returns the groups with the given ids. Unknown ids are skipped. */
+    public CompletableFuture<List<AffinityGroups.View>> find(Collection<String> ids) {
+        return cluster.ask(
+                state ->
+                        ids.stream()
+                                .map(state.cluster().affinity()::get)
+                                .filter(Objects::nonNull)
+                                .toList());
+    }
+
+    /**
+     * Creates groups.
+     *
+     * @param groups the key ranges by group id
+     * @param skipExisting whether existing groups are left unchanged instead of failing the request
+     */
+    public CompletableFuture<Void> create(Map<String, List<KeySpan>> groups, boolean skipExisting) {
+        return cluster.change(state -> planCreate(state, groups, skipExisting));
+    }
+
+    /**
+     * Deletes groups. Their regions are not moved.
+     *
+     * @param force whether to delete groups that still have key ranges, and to ignore unknown ids
+     */
+    public CompletableFuture<Void> delete(List<String> ids, boolean force) {
+        return cluster.change(state -> planDelete(state, ids, force));
+    }
+
+    /** Adds and removes key ranges by group id. A removed range must equal an existing range. */
+    public CompletableFuture<Void> modifyRanges(
+            Map<String, List<KeySpan>> add, Map<String, List<KeySpan>> remove) {
+        return cluster.change(state -> planModify(state, add, remove));
+    }
+
+    /** Sets the leader store and the voter stores of a group, and returns the updated group. */
+    public CompletableFuture<AffinityGroups.View> place(String id, long leader, List<Long> voters) {
+        return cluster.change(state -> planPlace(state, id, leader, voters));
     }
 
     /**
@@ -131,14 +179,8 @@ public final class AffinityRequests {
         }
     }
 
-    /**
-     * Adds groups.
-     *
-     * @param groups key ranges by id
-     * @param addMissing those that are there already stay as they are; else nothing is done
-     */
-    public Change<Void> create(
-            Scheduling state, Map<String, List<KeySpan>> groups, boolean addMissing) {
+    private Change<Void> planCreate(
+            Scheduling state, Map<String, List<KeySpan>> groups, boolean skipExisting) {
         Cluster cluster = state.cluster();
         Map<String, List<KeySpan>> created = new TreeMap<>();
         Change.Writes writes = new Change.Writes();
@@ -146,7 +188,7 @@ public final class AffinityRequests {
                 (id, spans) -> {
                     checkId(id);
                     if (cluster.affinity().get(id) != null) {
-                        if (!addMissing) {
+                        if (!skipExisting) {
                             throw new Refusal(GroupErrors.AFFINITY_EXISTS, id);
                         }
                         return;
@@ -170,12 +212,7 @@ public final class AffinityRequests {
         return writeSpans(cluster, created, writes);
     }
 
-    /**
-     * Removes groups; their regions stay where they are.
-     *
-     * @param force also those that have key ranges, and an unknown one is no mistake
-     */
-    public Change<Void> delete(Scheduling state, List<String> ids, boolean force) {
+    private static Change<Void> planDelete(Scheduling state, List<String> ids, boolean force) {
         ids.forEach(AffinityRequests::checkId);
         Change.Writes writes = new Change.Writes();
         for (String id : ids) {
@@ -194,8 +231,7 @@ public final class AffinityRequests {
         return writeSpans(state.cluster(), emptied, writes);
     }
 
-    /** Adds key ranges to some groups and takes whole ones from others. */
-    public Change<Void> change(
+    private static Change<Void> planModify(
             Scheduling state, Map<String, List<KeySpan>> add, Map<String, List<KeySpan>> remove) {
         Cluster cluster = state.cluster();
         Map<String, List<KeySpan>> changed = new TreeMap<>();
@@ -238,8 +274,7 @@ public final class AffinityRequests {
         checkSpans(spans);
     }
 
-    /** Says where a group lies. */
-    public Change<AffinityGroups.View> place(
+    private static Change<AffinityGroups.View> planPlace(
             Scheduling state, String id, long leader, List<Long> voters) {
         checkId(id);
         if (leader == 0 || voters.isEmpty()) {

@@ -10,6 +10,7 @@ import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.rule.LabelRule;
@@ -21,8 +22,6 @@ import org.pdtoolkit.wire.JsonTree;
  * until it is overwritten or deleted, because it may forbid merges or moves.
  */
 public final class LabelRecords implements RecordReader {
-    /** Prefix of the rules, JSON, by id. */
-    public static final String RULES = "region_label/";
 
     private final LongSupplier wallMillis;
 
@@ -35,7 +34,7 @@ public final class LabelRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(RULES);
+        return List.of(KeyPath.REGION_LABELS);
     }
 
     @Override
@@ -51,7 +50,7 @@ public final class LabelRecords implements RecordReader {
         for (String path : changed) {
             LabelRule rule = StoredJson.orReport(cluster, path, records.get(path), this::rule);
             if (rule == null) {
-                gone.add(path.substring(RULES.length()));
+                gone.add(path.substring(KeyPath.REGION_LABELS.length()));
             } else {
                 set.add(rule);
             }
@@ -61,7 +60,7 @@ public final class LabelRecords implements RecordReader {
 
     private LabelRule rule(String path, Bytes record) {
         LabelRule rule = LabelForm.input(StoredJson.object(record)).stored(wallMillis.getAsLong());
-        StoredJson.requirePath(path, RULES + rule.id());
+        StoredJson.requirePath(path, KeyPath.REGION_LABELS + rule.id());
         return rule;
     }
 
@@ -78,7 +77,7 @@ public final class LabelRecords implements RecordReader {
         cluster.labels().checkLimits(deleted, set);
         for (String id : deleted) {
             if (exists(cluster, id)) {
-                writes.delete(RULES + id);
+                writes.delete(KeyPath.REGION_LABELS + id);
             }
         }
         set.forEach(rule -> put(rule, writes));
@@ -87,7 +86,8 @@ public final class LabelRecords implements RecordReader {
 
     /** Returns whether a rule is stored, even if it cannot be read. */
     public static boolean exists(Cluster cluster, String id) {
-        return cluster.labels().get(id) != null || cluster.failures().isInvalid(RULES + id);
+        return cluster.labels().get(id) != null
+                || cluster.failures().isInvalid(KeyPath.REGION_LABELS + id);
     }
 
     /** Adds the writes that remove expired labels, and the rules that have no other label. */
@@ -96,11 +96,12 @@ public final class LabelRecords implements RecordReader {
         for (LabelRule rule : cluster.labels().expired(now)) {
             rule.at(now)
                     .ifPresentOrElse(
-                            left -> put(left, writes), () -> writes.delete(RULES + rule.id()));
+                            left -> put(left, writes),
+                            () -> writes.delete(KeyPath.REGION_LABELS + rule.id()));
         }
     }
 
     private static void put(LabelRule rule, Change.Writes writes) {
-        writes.put(RULES + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
+        writes.put(KeyPath.REGION_LABELS + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
     }
 }

@@ -12,6 +12,7 @@ import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures;
@@ -31,24 +32,19 @@ import org.pdtoolkit.wire.JsonTree;
  * by the remaining rules, the peers that it asks for would be removed.
  */
 public final class RuleRecords implements RecordReader {
-    /** Prefix of the rules, JSON, by their group and id in hex with a hyphen between them. */
-    private static final String RULES = "rules/";
-
-    /** Prefix of the groups that are more than a name, JSON, by id. */
-    private static final String GROUPS = "rule_group/";
 
     private static final String DEFAULT_RULE = path(RuleSet.STANDARD_RULE);
 
     @Override
     public List<String> paths() {
-        return List.of(RULES, GROUPS, Records.CONFIG);
+        return List.of(KeyPath.RULES, KeyPath.RULE_GROUPS, KeyPath.CONFIG);
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (path.startsWith(RULES)) {
+        if (path.startsWith(KeyPath.RULES)) {
             rule(path, value);
-        } else if (path.startsWith(GROUPS)) {
+        } else if (path.startsWith(KeyPath.RULE_GROUPS)) {
             group(path, value);
         }
     }
@@ -57,21 +53,21 @@ public final class RuleRecords implements RecordReader {
     public void read(Set<String> changed, Records records, Scheduling into) {
         Cluster cluster = into.cluster();
         Set<String> paths = new TreeSet<>(changed);
-        paths.remove(Records.CONFIG);
-        int stored = records.under(RULES).size();
+        paths.remove(KeyPath.CONFIG);
+        int stored = records.under(KeyPath.RULES).size();
         if (stored == 0 && paths.isEmpty()) {
             return;
         }
         // A request validates its own change. What no request has seen is validated here.
-        boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(RULES);
+        boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(KeyPath.RULES);
         // In memory the default rule has followed the settings, but what is stored wins.
         paths.add(DEFAULT_RULE);
         Map<Rule.Key, Rule> rules = new TreeMap<>();
         Map<String, RuleGroup> groups = new HashMap<>();
         for (String path : paths) {
             Bytes record = records.get(path);
-            if (path.startsWith(GROUPS)) {
-                String id = path.substring(GROUPS.length());
+            if (path.startsWith(KeyPath.RULE_GROUPS)) {
+                String id = path.substring(KeyPath.RULE_GROUPS.length());
                 RuleGroup group = StoredJson.orReport(cluster, path, record, RuleRecords::group);
                 groups.put(id, group == null ? RuleGroup.plain(id) : group);
                 unchecked |= group == null && cluster.rules().groupOrPlain(id).plain();
@@ -101,10 +97,10 @@ public final class RuleRecords implements RecordReader {
             if (!cluster.failures().blocksScheduling()) {
                 cluster.rules().validate();
             }
-            cluster.failures().corrected(RULES);
+            cluster.failures().corrected(KeyPath.RULES);
         } catch (RuleRefused e) {
             String effect = "; regions there are not scheduled until the rules are corrected";
-            cluster.failures().invalidRecord(RULES, e.getMessage() + effect);
+            cluster.failures().invalidRecord(KeyPath.RULES, e.getMessage() + effect);
         }
     }
 
@@ -117,7 +113,7 @@ public final class RuleRecords implements RecordReader {
     private static RuleGroup group(String path, Bytes record) {
         RuleGroup group = RuleForm.group(StoredJson.object(record));
         String id = RuleLimits.wellFormed(group.id());
-        StoredJson.requirePath(path, GROUPS + id);
+        StoredJson.requirePath(path, KeyPath.RULE_GROUPS + id);
         return new RuleGroup(id, group.index(), group.override());
     }
 
@@ -126,10 +122,10 @@ public final class RuleRecords implements RecordReader {
         Set<Rule.Key> rules = new TreeSet<>();
         Set<String> groups = new TreeSet<>();
         for (Failures.InvalidRecord record : cluster.failures().invalidRecords()) {
-            if (record.blocksScheduling() && record.path().startsWith(RULES)) {
+            if (record.blocksScheduling() && record.path().startsWith(KeyPath.RULES)) {
                 rules.add(key(record.path()));
-            } else if (record.path().startsWith(GROUPS)) {
-                groups.add(record.path().substring(GROUPS.length()));
+            } else if (record.path().startsWith(KeyPath.RULE_GROUPS)) {
+                groups.add(record.path().substring(KeyPath.RULE_GROUPS.length()));
             }
         }
         return cluster.rules().change(rules, groups);
@@ -138,7 +134,7 @@ public final class RuleRecords implements RecordReader {
     /** Adds the writes for a set that {@link RuleChange#done} has made of the stored one. */
     public static void write(RuleSet changed, Records records, Change.Writes writes) {
         Set<Rule.Key> keys = new TreeSet<>(changed.editedRules());
-        if (records.under(RULES).isEmpty()) {
+        if (records.under(KeyPath.RULES).isEmpty()) {
             keys.add(RuleSet.STANDARD_RULE);
         }
         for (Rule.Key key : keys) {
@@ -147,7 +143,11 @@ public final class RuleRecords implements RecordReader {
         }
         for (String id : changed.editedGroups()) {
             RuleGroup group = changed.groupOrPlain(id);
-            write(GROUPS + id, group.plain() ? null : RuleForm.toJson(group), records, writes);
+            write(
+                    KeyPath.RULE_GROUPS + id,
+                    group.plain() ? null : RuleForm.toJson(group),
+                    records,
+                    writes);
         }
     }
 
@@ -167,10 +167,10 @@ public final class RuleRecords implements RecordReader {
     }
 
     private static String path(Rule.Key key) {
-        if (key.groupId().isEmpty() && key(RULES + key.id()).equals(key)) {
-            return RULES + key.id();
+        if (key.groupId().isEmpty() && key(KeyPath.RULES + key.id()).equals(key)) {
+            return KeyPath.RULES + key.id();
         }
-        return RULES + Bytes.utf8(key.groupId()).toHex() + "-" + Bytes.utf8(key.id()).toHex();
+        return KeyPath.rulePath(key.groupId(), key.id());
     }
 
     /**
@@ -178,7 +178,7 @@ public final class RuleRecords implements RecordReader {
      * which no rule has, so that replacing all rules deletes its record too.
      */
     private static Rule.Key key(String path) {
-        String name = path.substring(RULES.length());
+        String name = path.substring(KeyPath.RULES.length());
         int hyphen = name.indexOf('-');
         String group = hyphen > 0 ? decoded(name.substring(0, hyphen)) : null;
         String id = decoded(name.substring(hyphen + 1));

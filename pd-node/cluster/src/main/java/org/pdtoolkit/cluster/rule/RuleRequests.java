@@ -1,137 +1,195 @@
 package org.pdtoolkit.cluster.rule;
-
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ReplicationRows;
-import org.pdtoolkit.cluster.record.StoredJson;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
-import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * Changes placement rules as clients ask for it, all at once or not at all. Bodies are in the form
- * of {@link JsonTree}. Every method decides for {@link PdScheduling#change} and throws {@link
- * RuleRefused} if the rules are wrong, by themselves or together.
+ * Reads and changes placement rules. Each change is atomic. Every method fails if placement rules
+ * are disabled, and a change fails with {@link RuleRefused} if a rule or the resulting rule set is
+ * invalid.
  *
  * <p>Source: {@code RuleManager} in PD's {@code pkg/schedule/placement/rule_manager.go}.
  *
- * <p>Thread: "regions".
+ * <p>Thread: any; never blocks.
  */
 public final class RuleRequests {
     private final PdScheduling cluster;
     private final LongSupplier unixMillis;
+
+    /** A rule group together with all of its rules. */
+    public record Bundle(RuleGroup group, List<RuleInput> rules) {}
+
+    /** One step of a {@link #batch}. */
+    public sealed interface Operation {}
+
+    /** Adds or replaces a rule. */
+    public record Add(RuleInput rule) implements Operation {}
+
+    /** Deletes a rule or, if {@code byPrefix} is set, all rules whose ids start with {@code id}. */
+    public record Delete(String groupId, String id, boolean byPrefix) implements Operation {}
 
     public RuleRequests(PdScheduling cluster, LongSupplier unixMillis) {
         this.cluster = cluster;
         this.unixMillis = unixMillis;
     }
 
-    /** Makes any change of the set. */
-    public Change<Void> change(Scheduling state, Consumer<RuleChange> edit) {
-        return change(state, edit, new Change.Writes());
+    /** Returns an immutable snapshot of all rules. */
+    public CompletableFuture<RuleSet> rules() {
+        return cluster.ask(state -> enabled(state).rules());
     }
 
-    private Change<Void> change(Scheduling state, Consumer<RuleChange> edit, Change.Writes writes) {
-        RuleChange change = RuleRecords.change(state.cluster());
-        edit.accept(change);
-        RuleSet changed = change.done(unixMillis.getAsLong() / 1_000);
-        RuleRecords.write(changed, cluster.records(), writes);
-        return writes.answer(null);
+    /** Returns the rules that apply to a region. */
+    public CompletableFuture<List<Rule>> rulesOf(long regionId) {
+        return cluster.ask(state -> enabled(state).rules().of(region(state, regionId)));
     }
 
-    private static Rule checked(Map<?, ?> json, String group, Cluster cluster) {
-        return RuleForm.input(json).check(group, cluster.settings(), cluster.stores());
+    /** Returns how the peers of a region fit its rules. */
+    public CompletableFuture<RegionFit> fit(long regionId) {
+        return cluster.ask(state -> Replicas.fit(enabled(state), region(state, regionId)));
     }
 
     /**
-     * Adds rules or changes them. When the standard rule is among them, max-replicas follows its
+     * Adds or replaces rules. If the default rule is among them, {@code max-replicas} is set to its
      * count.
      */
-    public Change<Void> set(Scheduling state, List<Map<?, ?>> rules) {
-        Change.Writes writes = new Change.Writes();
-        List<Rule> checked = new ArrayList<>();
-        long replicas = state.cluster().settings().count(Setting.MAX_REPLICAS);
-        long wanted = replicas;
-        for (Map<?, ?> json : rules) {
-            Rule rule = checked(json, "", state.cluster());
-            checked.add(rule);
-            wanted = rule.key().equals(RuleSet.STANDARD_RULE) ? rule.count() : wanted;
-        }
-        if (wanted != replicas) {
-            ConfigDocument config = ConfigDocument.of(cluster.records());
-            writes.put(Records.CONFIG, config.with(ReplicationRows.MAX_REPLICAS, wanted).encode());
-        }
-        return change(state, change -> checked.forEach(change::set), writes);
+    public CompletableFuture<Void> set(List<RuleInput> rules) {
+        return cluster.change(state -> planSet(enabled(state), rules));
     }
 
-    /** Rules with {@code action} add or del; any other action does nothing. */
-    public Change<Void> batch(Scheduling state, List<Map<?, ?>> operations) {
-        List<Consumer<RuleChange>> edits = new ArrayList<>();
-        for (Map<?, ?> operation : operations) {
-            if ("add".equals(operation.get("action"))) {
-                Rule rule = checked(operation, "", state.cluster());
-                edits.add(change -> change.set(rule));
-            } else if ("del".equals(operation.get("action"))) {
-                String group = StoredJson.string(operation, "group_id");
-                String id = StoredJson.string(operation, "id");
-                boolean prefix = Boolean.TRUE.equals(operation.get("delete_by_id_prefix"));
-                edits.add(
-                        change -> {
-                            if (prefix) {
-                                change.deletePrefix(group, id);
-                            } else {
-                                change.delete(group, id);
-                            }
-                        });
+    private Change<Void> planSet(Cluster current, List<RuleInput> inputs) {
+        List<Rule> rules = validate(current, inputs, "");
+        long before = current.settings().count(Setting.MAX_REPLICAS);
+        long after = before;
+        for (Rule rule : rules) {
+            after = rule.key().equals(RuleSet.STANDARD_RULE) ? rule.count() : after;
+        }
+        Change.Writes writes = new Change.Writes();
+        if (after != before) {
+            ConfigDocument config = ConfigDocument.of(cluster.records());
+            writes.put(KeyPath.CONFIG, config.with(ReplicationRows.MAX_REPLICAS, after).encode());
+        }
+        RuleChange change = RuleRecords.change(current);
+        rules.forEach(change::set);
+        return plan(change, writes);
+    }
+
+    /** Applies the operations in order. */
+    public CompletableFuture<Void> batch(List<Operation> operations) {
+        return edit((current, change) -> operations.forEach(one -> apply(current, change, one)));
+    }
+
+    private static void apply(Cluster current, RuleChange change, Operation operation) {
+        if (operation instanceof Add add) {
+            change.set(add.rule().check("", current.settings(), current.stores()));
+        } else if (operation instanceof Delete delete) {
+            if (delete.byPrefix()) {
+                change.deletePrefix(delete.groupId(), delete.id());
+            } else {
+                change.delete(delete.groupId(), delete.id());
             }
         }
-        return change(state, change -> edits.forEach(edit -> edit.accept(change)));
+    }
+
+    public CompletableFuture<Void> delete(String groupId, String id) {
+        return edit((current, change) -> change.delete(groupId, id));
+    }
+
+    public CompletableFuture<Void> setGroup(RuleGroup group) {
+        return edit((current, change) -> change.setGroup(group));
+    }
+
+    /** Deletes the settings of a group but keeps its rules. */
+    public CompletableFuture<Void> deleteGroup(String id) {
+        return edit((current, change) -> change.deleteGroup(id));
     }
 
     /**
-     * Puts groups with all their rules in the place of what these groups had.
+     * Replaces groups together with all of their rules.
      *
-     * @param only whether all other groups go
+     * @param replaceAll whether all other groups and their rules are deleted
      */
-    public Change<Void> setBundles(Scheduling state, List<Map<?, ?>> bundles, boolean only) {
-        List<Consumer<RuleChange>> edits = new ArrayList<>();
-        for (Map<?, ?> bundle : bundles) {
-            RuleGroup group = bundleGroup(bundle);
-            List<Rule> rules = new ArrayList<>();
-            if (bundle.get("rules") instanceof List<?> list) {
-                for (Object rule : list) {
-                    rules.add(checked((Map<?, ?>) rule, group.id(), state.cluster()));
-                }
-            }
-            edits.add(change -> change.setBundle(group, rules));
-        }
-        return change(
-                state,
-                change -> {
-                    if (only) {
+    public CompletableFuture<Void> setBundles(List<Bundle> bundles, boolean replaceAll) {
+        return edit(
+                (current, change) -> {
+                    if (replaceAll) {
                         change.deleteBundles(id -> true);
                     }
-                    edits.forEach(edit -> edit.accept(change));
+                    for (Bundle bundle : bundles) {
+                        RuleGroup group = bundle.group();
+                        change.setBundle(group, validate(current, bundle.rules(), group.id()));
+                    }
                 });
     }
 
-    private static RuleGroup bundleGroup(Map<?, ?> bundle) {
-        return new RuleGroup(
-                StoredJson.string(bundle, "group_id"),
-                StoredJson.integer(bundle, "group_index"),
-                StoredJson.flag(bundle, "group_override"));
+    /** Deletes a group and its rules. */
+    public CompletableFuture<Void> deleteBundle(String groupId) {
+        return edit((current, change) -> change.deleteBundle(groupId));
+    }
+
+    /**
+     * Deletes the groups whose ids match a pattern, and their rules.
+     *
+     * @param pattern is evaluated on the "regions" thread, so its cost must be bounded
+     */
+    public CompletableFuture<Void> deleteBundles(Predicate<String> pattern) {
+        return edit((current, change) -> change.deleteBundles(pattern));
+    }
+
+    private CompletableFuture<Void> edit(BiConsumer<Cluster, RuleChange> edit) {
+        return cluster.change(
+                state -> {
+                    Cluster current = enabled(state);
+                    RuleChange change = RuleRecords.change(current);
+                    edit.accept(current, change);
+                    return plan(change, new Change.Writes());
+                });
+    }
+
+    private Change<Void> plan(RuleChange change, Change.Writes writes) {
+        RuleRecords.write(change.done(unixMillis.getAsLong() / 1_000), cluster.records(), writes);
+        return writes.answer(null);
+    }
+
+    private static List<Rule> validate(Cluster current, List<RuleInput> inputs, String groupId) {
+        return inputs.stream()
+                .map(input -> input.check(groupId, current.settings(), current.stores()))
+                .toList();
+    }
+
+    /** Returns the cluster state, or throws if placement rules are disabled. */
+    private static Cluster enabled(Scheduling state) {
+        if (!state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new Refusal(RequestErrors.RULES_DISABLED);
+        }
+        return state.cluster();
+    }
+
+    private static Region region(Scheduling state, long id) {
+        Region region = state.cluster().regions().get(id);
+        if (region == null) {
+            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
+        }
+        return region;
     }
 }

@@ -148,12 +148,7 @@ public final class StoreHeartbeats {
                 continue;
             }
             try {
-                OperatorRequests.of(
-                                Map.of(
-                                        "name", "remove-peer",
-                                        "region_id", regionId,
-                                        "store_id", storeId))
-                        .start(state);
+                new OperatorRequests.RemovePeer(regionId, storeId).start(state);
                 LOG.info("region={} is damaged on store={}: its peer goes", regionId, storeId);
             } catch (Refusal | OperatorRefused e) {
                 LOG.warn(

@@ -75,7 +75,7 @@ class HotHistoryTest {
         disk.shutdownNow();
     }
 
-    private List<Map<?, ?>> found(long from, long until) {
+    private List<HotRegionEntry> found(long from, long until) {
         return history.find(from, until, line -> true).join();
     }
 
@@ -89,7 +89,7 @@ class HotHistoryTest {
         pass(599_000);
         assertEquals(List.of(), found(0, Long.MAX_VALUE), "not yet");
         pass(1_000);
-        Map<?, ?> line = found(0, Long.MAX_VALUE).get(0);
+        Map<?, ?> line = HotRegionJson.toJson(found(0, Long.MAX_VALUE).get(0));
         assertEquals(START + 600_000, line.get("update_time"));
         assertEquals(5L, line.get("region_id"));
         assertEquals(11L, line.get("peer_id"));

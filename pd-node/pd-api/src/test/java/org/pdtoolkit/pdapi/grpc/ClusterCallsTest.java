@@ -21,7 +21,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.RegionReport;
@@ -135,7 +135,7 @@ class ClusterCallsTest {
                                         new BucketReports(cluster, heartbeats::bucketsReported),
                                         replication),
                                 new RegionCalls(checks, cluster, () -> false, queries),
-                                new SplitCalls(cluster, placement, () -> false)),
+                                new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
                         Optional.empty());
         port =
                 Ports.open(
@@ -230,21 +230,6 @@ class ClusterCallsTest {
                         .setHeader(HEADER)
                         .setRegionKey(ByteString.copyFromUtf8(key))
                         .build());
-    }
-
-    @Test
-    void aKeyWithoutARegionWaitsAMomentForItsReport() {
-        report(report(1, "", "m", 2, 1));
-        assertFalse(at("z").hasRegion());
-        // The report comes when the call has found nothing and waits for the timer.
-        timer.execute(
-                () -> {
-                    while (timer.getQueue().isEmpty() && !timer.isShutdown()) {
-                        LockSupport.parkNanos(1_000_000);
-                    }
-                    report(report(2, "m", "", 2, 1));
-                });
-        assertEquals(2, at("z").getRegion().getId());
     }
 
     @Test

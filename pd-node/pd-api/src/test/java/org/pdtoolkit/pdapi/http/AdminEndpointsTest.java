@@ -11,11 +11,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.Explanations;
+import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
@@ -25,17 +29,20 @@ import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
+import org.pdtoolkit.pdapi.http.operator.ExplainEndpoints;
+import org.pdtoolkit.pdapi.http.operator.OperatorEndpoints;
 import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
-import org.pdtoolkit.pdapi.http.operator.TimedEndpoints;
+import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
+import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
 import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
 import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
@@ -79,12 +86,20 @@ class AdminEndpointsTest {
         StoreChanges changes = new StoreChanges(cluster, stores);
         new StoreEndpoints(placement, cluster, stores, changes, () -> NOW * 1_000_000)
                 .addTo(router);
-        new RuleEndpoints(placement, cluster, new RuleRequests(cluster, () -> NOW)).addTo(router);
-        new LabelEndpoints(placement, cluster, () -> NOW).addTo(router);
-        RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
+        new RuleEndpoints(placement, new RuleRequests(cluster, () -> NOW), Runnable::run)
+                .addTo(router);
+        new LabelEndpoints(placement, cluster, new LabelRequests(cluster), () -> NOW, Runnable::run)
+                .addTo(router);
+        RegionRequests requests = new RegionRequests(cluster, timer);
         new RegionWorkEndpoints(placement, cluster, requests).addTo(router);
-        new TimedEndpoints(placement, cluster, () -> NOW, () -> 0).addTo(router);
-        new SchedulerConfigEndpoints(cluster).addTo(router);
+        GoTimes times = new GoTimes(() -> NOW, () -> 0);
+        SchedulerRequests schedulers = new SchedulerRequests(cluster);
+        new OperatorEndpoints(placement, new OperatorControl(cluster, times::text), times)
+                .addTo(router);
+        new SchedulerEndpoints(placement, schedulers, times).addTo(router);
+        new SchedulerConfigEndpoints(schedulers).addTo(router);
+        new HotEndpoints(placement, new RegionStatistics(cluster), times).addTo(router);
+        new ExplainEndpoints(placement, new Explanations(cluster)).addTo(router);
     }
 
     @AfterEach
@@ -130,12 +145,30 @@ class AdminEndpointsTest {
     }
 
     @Test
-    void theListOfSchedulersWaitsForFirstReportsButNotForEver() {
-        cluster.report(Region.builder(118).span(new KeySpan(Bytes.utf8("k"), Bytes.EMPTY)).build());
-        long begin = System.nanoTime();
-        String list = answer("GET", "/schedulers", "");
-        assertTrue(System.nanoTime() - begin >= 300_000_000L, "it did not wait");
-        assertTrue(list.contains("balance-leader-scheduler"), list);
+    void explanationsNameTheSettingWithItsValue() {
+        cluster.with(Records.CONFIG, Bytes.utf8("{\"schedule\":{\"replica-schedule-limit\":0}}"));
+        String region = answer("GET", "/explain/region/117", "");
+        assertTrue(region.contains("\"replica-schedule-limit (0) reached\""), region);
+    }
+
+    @Test
+    void explanationsNameTheSchedulerThatBlocksLeaders() {
+        answer("POST", "/schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":1}");
+        answer("POST", "/schedulers", "{\"name\":\"grant-leader-scheduler\",\"store_id\":2}");
+        String evicted = answer("GET", "/explain/store/1", "");
+        assertTrue(
+                evicted.contains("cannot receive leaders: evict-leader-scheduler is set"), evicted);
+        String granted = answer("GET", "/explain/store/2", "");
+        assertTrue(
+                granted.contains("transfer leaders out: grant-leader-scheduler is set"), granted);
+    }
+
+    @Test
+    void scatteringAnUnknownRegionNamesItsId() {
+        answers(
+                "POST /regions/scatter",
+                "{\"regions_id\":[9999]}",
+                "500 \"[PD:region:ErrRegionNotFound]region 9999 not found\"");
     }
 
     @Test

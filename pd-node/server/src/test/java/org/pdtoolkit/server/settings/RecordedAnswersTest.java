@@ -14,11 +14,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.settings.ConfigItems;
@@ -35,12 +38,15 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.operator.OperatorEndpoints;
 import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
-import org.pdtoolkit.pdapi.http.operator.TimedEndpoints;
+import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
+import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
 import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
 import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
@@ -107,7 +113,9 @@ class RecordedAnswersTest {
                             standard,
                             () -> List.of(URL),
                             level -> {});
-            RegionRequests requests = new RegionRequests(new LongRequests(cluster, timer));
+            GoTimes times = new GoTimes(() -> NOW, () -> 0);
+            SchedulerRequests schedulers = new SchedulerRequests(cluster);
+            RegionRequests requests = new RegionRequests(cluster, timer);
             for (HttpEndpoints pages :
                     List.of(
                             new ConfigEndpoints(placement, config, standard, standard, items),
@@ -115,11 +123,19 @@ class RecordedAnswersTest {
                             new StoreEndpoints(placement, cluster, stores, changes, () -> NOW),
                             new LimitEndpoints(placement, cluster, stores, changes),
                             new RuleEndpoints(
-                                    placement, cluster, new RuleRequests(cluster, () -> NOW)),
-                            new LabelEndpoints(placement, cluster, () -> NOW),
+                                    placement, new RuleRequests(cluster, () -> NOW), Runnable::run),
+                            new LabelEndpoints(
+                                    placement,
+                                    cluster,
+                                    new LabelRequests(cluster),
+                                    () -> NOW,
+                                    Runnable::run),
                             new RegionWorkEndpoints(placement, cluster, requests),
-                            new SchedulerConfigEndpoints(cluster),
-                            new TimedEndpoints(placement, cluster, () -> NOW, () -> 0))) {
+                            new SchedulerConfigEndpoints(schedulers),
+                            new SchedulerEndpoints(placement, schedulers, times),
+                            new OperatorEndpoints(
+                                    placement, new OperatorControl(cluster, times::text), times),
+                            new HotEndpoints(placement, new RegionStatistics(cluster), times))) {
                 pages.addTo(router);
             }
         }

@@ -5,17 +5,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.ScatterRequest;
 import org.pdtoolkit.schedule.scheduler.SplitRequest;
@@ -38,12 +36,11 @@ import org.pdtoolkit.wire.pdpb.SplitRegionsResponse;
  * <p>Source: {@code ScatterRegion} and its neighbours in PD's {@code server/grpc_service.go}.
  */
 public final class OperatorCalls implements PdCalls {
-    private final PdScheduling cluster;
+
     private final RegionRequests requests;
 
-    public OperatorCalls(PdScheduling cluster, LongRequests longRequests) {
-        this.cluster = cluster;
-        this.requests = new RegionRequests(longRequests);
+    public OperatorCalls(RegionRequests requests) {
+        this.requests = requests;
     }
 
     @Override
@@ -60,20 +57,19 @@ public final class OperatorCalls implements PdCalls {
 
     private CompletionStage<GetOperatorResponse> operator(GetOperatorRequest request) {
         long id = request.getRegionId();
-        return cluster.ask(
-                state -> {
-                    Operator running = state.operators().get(id);
-                    Operator operator = running == null ? state.operators().record(id) : running;
-                    if (operator == null) {
-                        throw new Refusal(ClusterErrors.OPERATOR_NOT_FOUND);
-                    }
-                    return GetOperatorResponse.newBuilder()
-                            .setRegionId(id)
-                            .setDesc(ByteString.copyFromUtf8(operator.description()))
-                            .setKind(ByteString.copyFromUtf8(Kind.text(operator.kinds())))
-                            .setStatus(status(operator.status()))
-                            .build();
-                });
+        return requests.findOperator(id)
+                .thenApply(
+                        operator -> {
+                            if (operator == null) {
+                                throw new Refusal(ClusterErrors.OPERATOR_NOT_FOUND);
+                            }
+                            return GetOperatorResponse.newBuilder()
+                                    .setRegionId(id)
+                                    .setDesc(ByteString.copyFromUtf8(operator.description()))
+                                    .setKind(ByteString.copyFromUtf8(Kind.text(operator.kinds())))
+                                    .setStatus(status(operator.status()))
+                                    .build();
+                        });
     }
 
     private static OperatorStatus status(Operator.Status status) {
@@ -88,7 +84,7 @@ public final class OperatorCalls implements PdCalls {
 
     private CompletionStage<ScatterRegionResponse> scatter(ScatterRegionRequest request) {
         if (request.getRegionsIdCount() == 0) {
-            return requests.operator(state -> scatterOne(state, request))
+            return requests.operator(legacyScatter(request))
                     .thenApply(
                             done ->
                                     ScatterRegionResponse.newBuilder()
@@ -109,54 +105,34 @@ public final class OperatorCalls implements PdCalls {
     }
 
     private CompletableFuture<ScatterRequest> scatter(
-            Collection<Long> ids, String group, long retries, boolean freeRemovals) {
-        return cluster.ask(state -> requireAny(state, ids))
-                .thenCompose(known -> requests.scatter(ids, group, bounded(retries), freeRemovals));
+            Collection<Long> ids, String group, long retries, boolean skipStoreLimit) {
+        return requests.anyExists(ids)
+                .thenCompose(
+                        exists -> {
+                            if (!exists) {
+                                throw ids.size() == 1
+                                        ? new Refusal(
+                                                ClusterErrors.SCATTER_REGION_UNKNOWN,
+                                                Long.toUnsignedString(ids.iterator().next()))
+                                        : new Refusal(ClusterErrors.SCATTER_NOTHING);
+                            }
+                            return requests.scatter(ids, group, bounded(retries), skipStoreLimit);
+                        });
     }
 
-    private static boolean requireAny(Scheduling state, Collection<Long> ids) {
-        if (ids.stream().noneMatch(id -> state.cluster().regions().get(id) != null)) {
-            throw new Refusal(
-                    ids.size() == 1
-                            ? ClusterErrors.SCATTER_REGION_UNKNOWN
-                            : ClusterErrors.SCATTER_NOTHING);
+    private static OperatorRequests.Request legacyScatter(ScatterRegionRequest request) {
+        Region fallback = null;
+        if (request.hasRegion()) {
+            Peer leader = request.hasLeader() ? RegionMessages.peer(request.getLeader()) : null;
+            fallback =
+                    RegionMessages.region(request.getRegion()).toBuilder().leader(leader).build();
         }
-        return true;
+        return new OperatorRequests.LegacyScatter(
+                request.getRegionId(), fallback, request.getGroup(), request.getSkipStoreLimit());
     }
 
     private static int bounded(long retries) {
         return (int) Math.min(Integer.MAX_VALUE, Math.max(0, retries));
-    }
-
-    /** The form of old clients, which may describe a region that PD has not heard of yet. */
-    private static void scatterOne(Scheduling state, ScatterRegionRequest request) {
-        Region region = state.cluster().regions().get(request.getRegionId());
-        if (region == null) {
-            if (!request.hasRegion()) {
-                throw new Refusal(ClusterErrors.OPERATOR_REGION_UNKNOWN);
-            }
-            region =
-                    RegionMessages.region(request.getRegion()).toBuilder()
-                            .leader(
-                                    request.hasLeader()
-                                            ? RegionMessages.peer(request.getLeader())
-                                            : null)
-                            .build();
-        }
-        Operator operator;
-        try {
-            operator =
-                    state.scatter()
-                            .scatter(region, request.getGroup(), request.getSkipStoreLimit());
-        } catch (OperatorRefused e) {
-            if (e.passing()) {
-                throw e;
-            }
-            throw new Refusal(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
-        }
-        if (operator != null && !state.scatter().start(operator)) {
-            throw new Refusal(ClusterErrors.OPERATOR_NOT_ADDED);
-        }
     }
 
     private CompletionStage<SplitRegionsResponse> split(SplitRegionsRequest request) {

@@ -88,7 +88,7 @@ public final class RegionFollower implements AutoCloseable {
             Stream opened = new Stream();
             stream = opened;
             PDGrpc.newStub(channels.to(leader.get().clientUrls().get(0))).syncRegions(opened);
-            opened.ask();
+            opened.sendRequest();
         }
     }
 
@@ -125,7 +125,7 @@ public final class RegionFollower implements AutoCloseable {
             server = leader;
         }
 
-        void ask() {
+        void sendRequest() {
             SyncRegionRequest.Builder request =
                     SyncRegionRequest.newBuilder()
                             .setHeader(

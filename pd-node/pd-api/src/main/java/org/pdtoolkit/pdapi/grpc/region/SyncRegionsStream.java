@@ -5,8 +5,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.region.SyncMessages;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -59,32 +61,24 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
             return;
         }
         calls.bind(request.getMember().getName(), this);
-        // Both at once on the thread that changes them: no change falls between.
-        var unused =
-                calls.cluster()
-                        .ask(
-                                state -> {
-                                    begin(
-                                            request.getStartIndex(),
-                                            state.cluster().regions().snapshot());
-                                    return true;
-                                })
+        CompletableFuture<Void> unused =
+                calls.history()
+                        .startSync(calls.cluster(), request.getStartIndex())
+                        .thenAccept(this::begin)
                         .exceptionally(
                                 failure -> {
                                     end(ErrorCatalogue.SERVER_NOT_STARTED.status());
-                                    return false;
+                                    return null;
                                 });
     }
 
-    private synchronized void begin(long from, RegionReads regions) {
-        long now = calls.history().next();
-        boolean known = from != 0 && calls.history().since(from, 1) != null;
-        next = known ? from : now;
-        all = known ? null : regions;
+    private synchronized void begin(RegionHistory.SyncStart start) {
+        next = start.next();
+        all = start.snapshot();
         position = 0;
         reached = Bytes.EMPTY;
-        if (from == now && known) {
-            client.onNext(message(now, List.of()));
+        if (start.upToDate()) {
+            client.onNext(message(next, List.of()));
         }
         goOn();
     }

@@ -1,9 +1,9 @@
 package org.pdtoolkit.pdapi.http.operator;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -11,19 +11,17 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Lets single checkers rest. */
 public final class CheckerEndpoints implements HttpEndpoints {
     private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final SchedulerRequests schedulers;
 
-    public CheckerEndpoints(PdCluster founded, PdScheduling cluster) {
+    public CheckerEndpoints(PdCluster founded, SchedulerRequests schedulers) {
         this.founded = founded;
-        this.cluster = cluster;
+        this.schedulers = schedulers;
     }
 
     @Override
@@ -33,19 +31,10 @@ public final class CheckerEndpoints implements HttpEndpoints {
                 .always("POST", "/checker/{name}", this::pause);
     }
 
-    private static Checker checker(String name) {
-        return Checker.of(name).orElseThrow(() -> new Refusal(RequestErrors.CHECKER_UNKNOWN));
-    }
-
     private CompletionStage<HttpReply> state(HttpCall call, List<String> variables) {
-        return cluster.ask(
-                        state -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            Checker checker = checker(variables.get(0));
-                            json.put("paused", state.patrol().check().isPaused(checker));
-                            return json;
-                        })
-                .thenApply(json -> Replies.tree(200, json));
+        return schedulers
+                .isCheckerPaused(variables.get(0))
+                .thenApply(paused -> Replies.tree(200, Map.of("paused", paused)));
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {
@@ -53,14 +42,12 @@ public final class CheckerEndpoints implements HttpEndpoints {
         if (seconds < 0) {
             throw new Refusal(RequestErrors.PAUSE_NEGATIVE);
         }
-        return cluster.ask(
-                        state -> {
-                            Checker checker = checker(variables.get(0));
-                            state.patrol().check().pause(checker, seconds * 1_000);
-                            return seconds == 0
-                                    ? "Resume the checker successfully."
-                                    : "Pause the checker successfully.";
-                        })
-                .thenApply(answer -> Replies.message(200, answer));
+        String message =
+                seconds == 0
+                        ? "Resume the checker successfully."
+                        : "Pause the checker successfully.";
+        return schedulers
+                .pauseChecker(variables.get(0), seconds)
+                .thenApply(done -> Replies.message(200, message));
     }
 }

@@ -1,10 +1,12 @@
 package org.pdtoolkit.pdapi.http.operator;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.operator.OperatorControl;
+import org.pdtoolkit.cluster.operator.OperatorControl.Summary;
+import org.pdtoolkit.cluster.operator.OperatorInfo;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -15,12 +17,7 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Kind;
-import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
@@ -30,12 +27,12 @@ public final class OperatorEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final OperatorControl operators;
     private final GoTimes times;
 
-    OperatorEndpoints(PdCluster founded, PdScheduling cluster, GoTimes times) {
+    public OperatorEndpoints(PdCluster founded, OperatorControl operators, GoTimes times) {
         this.founded = founded;
-        this.cluster = cluster;
+        this.operators = operators;
         this.times = times;
     }
 
@@ -51,48 +48,27 @@ public final class OperatorEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
         List<String> kinds = Query.values(call, "kind");
-        boolean objects = Query.has(call, "object");
-        return cluster.ask(
-                        state -> {
-                            List<Operator> found = found(state.operators(), kinds);
-                            List<Object> shown = new ArrayList<>();
-                            found.forEach(
-                                    operator ->
-                                            shown.add(objects ? json(operator) : text(operator)));
-                            // With kinds PD begins with no list at all.
-                            return found.isEmpty() && !kinds.isEmpty() && !objects ? null : shown;
-                        })
-                .thenApply(shown -> Replies.tree(200, shown));
-    }
-
-    private static List<Operator> found(Operators operators, List<String> kinds) {
-        List<Operator> found = new ArrayList<>();
-        if (kinds.isEmpty()) {
-            found.addAll(operators.running());
+        if (Query.has(call, "object")) {
+            return operators
+                    .list(kinds)
+                    .thenApply(
+                            found ->
+                                    Replies.tree(
+                                            200,
+                                            found.stream().map(OperatorEndpoints::json).toList()));
         }
-        for (String kind : kinds) {
-            switch (kind) {
-                case "admin" -> addOf(Kind.ADMIN, operators, found);
-                case "leader" -> addOf(Kind.LEADER, operators, found);
-                case "region" -> addOf(Kind.REGION, operators, found);
-                case "waiting" -> found.addAll(operators.waiting());
-                default -> {}
-            }
-        }
-        return found;
+        return operators
+                .summaries(kinds)
+                .thenApply(
+                        found -> {
+                            List<String> texts = found.stream().map(Summary::text).toList();
+                            // PD returns null instead of an empty list when a kind is given.
+                            return Replies.tree(
+                                    200, texts.isEmpty() && !kinds.isEmpty() ? null : texts);
+                        });
     }
 
-    private static void addOf(Kind kind, Operators operators, List<Operator> found) {
-        operators.running().stream()
-                .filter(operator -> operator.kinds().contains(kind))
-                .forEach(found::add);
-    }
-
-    private String text(Operator operator) {
-        return operator.text(times::text);
-    }
-
-    private static Map<String, Object> json(Operator operator) {
+    private static Map<String, Object> json(OperatorInfo operator) {
         Map<String, Object> epoch = new LinkedHashMap<>();
         epoch.put("conf_ver", operator.epoch().confVer());
         epoch.put("version", operator.epoch().version());
@@ -102,32 +78,18 @@ public final class OperatorEndpoints implements HttpEndpoints {
         json.put("region_id", operator.regionId());
         json.put("region_epoch", epoch);
         json.put("kind", (long) Kind.bits(operator.kinds()));
-        json.put("timeout", operator.timeoutText());
+        json.put("timeout", operator.timeout());
         json.put("status", (long) operator.status().ordinal());
         return json;
     }
 
-    private CompletionStage<HttpReply> cancelAll(HttpCall call, List<String> variables) {
-        return cluster.ask(
-                        state -> {
-                            state.operators().cancelAll(CancelReason.ADMIN_STOP);
-                            return "All pending operators are canceled.";
-                        })
-                .thenApply(answer -> Replies.message(200, answer));
-    }
-
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
-        long region = GoNumbers.id(variables.get(0));
-        return cluster.ask(state -> status(state, region))
-                .thenApply(answer -> Replies.message(200, answer));
+        return operators
+                .summary(GoNumbers.id(variables.get(0)))
+                .thenApply(operator -> Replies.message(200, status(operator)));
     }
 
-    private String status(Scheduling state, long region) {
-        Operator operator = state.operators().get(region);
-        operator = operator == null ? state.operators().record(region) : operator;
-        if (operator == null) {
-            throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
-        }
+    private static String status(Summary operator) {
         String status =
                 switch (operator.status()) {
                     case CREATED, STARTED -> "RUNNING";
@@ -136,45 +98,38 @@ public final class OperatorEndpoints implements HttpEndpoints {
                     case REPLACED -> "REPLACE";
                     case TIMEOUT -> "TIMEOUT";
                 };
-        return "status: " + status + ", operator: " + text(operator);
+        return "status: " + status + ", operator: " + operator.text();
     }
 
     private CompletionStage<HttpReply> cancel(HttpCall call, List<String> variables) {
-        long region = GoNumbers.id(variables.get(0));
-        return cluster.ask(
-                        state -> {
-                            if (!state.operators().cancel(region, CancelReason.ADMIN_STOP)) {
-                                throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
-                            }
-                            return "The pending operator is canceled.";
-                        })
-                .thenApply(answer -> Replies.message(200, answer));
+        return operators
+                .cancel(GoNumbers.id(variables.get(0)))
+                .thenApply(done -> Replies.message(200, "The pending operator is canceled."));
+    }
+
+    private CompletionStage<HttpReply> cancelAll(HttpCall call, List<String> variables) {
+        return operators
+                .cancelAll()
+                .thenApply(done -> Replies.message(200, "All pending operators are canceled."));
     }
 
     private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {
         String text = Query.first(call, "from");
         long fromMillis = text.isEmpty() ? 0 : 1_000 * GoNumbers.whole(text, "ParseInt");
-        return cluster.ask(
-                        state -> {
-                            long zero = times.unix(0);
-                            List<String> records = new ArrayList<>();
-                            for (Operator ended : state.operators().records(fromMillis - zero)) {
-                                records.add(text(ended) + finish(ended));
-                            }
-                            if (records.isEmpty()) {
+        return operators
+                .endedSince(fromMillis - times.unix(0))
+                .thenApply(
+                        ended -> {
+                            if (ended.isEmpty()) {
                                 throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
                             }
-                            return records;
-                        })
-                .thenApply(records -> Replies.tree(200, records));
+                            return Replies.tree(200, ended.stream().map(this::recordText).toList());
+                        });
     }
 
-    private String finish(Operator ended) {
-        Long lasted = ended.lastedMillis();
-        return " (finishAt:"
-                + times.text(ended.endedAt())
-                + ", duration:"
-                + GoDuration.formatNanos(lasted == null ? 0 : lasted * NANOS_PER_MILLI)
-                + ")";
+    private String recordText(Summary ended) {
+        String duration = GoDuration.formatNanos(ended.durationMillis() * NANOS_PER_MILLI);
+        return "%s (finishAt:%s, duration:%s)"
+                .formatted(ended.text(), times.text(ended.endedAt()), duration);
     }
 }

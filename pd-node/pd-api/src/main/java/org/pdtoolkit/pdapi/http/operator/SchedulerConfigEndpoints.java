@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.operator.SchedulerOptions;
+import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -21,12 +21,8 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.PdApi;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
-import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.wire.Refusal;
 
 /**
@@ -43,10 +39,10 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     private static final Set<String> DECODING =
             Set.of(SchedulerType.BALANCE_LEADER.text(), SchedulerType.BALANCE_HOT_REGION.text());
 
-    private final PdScheduling cluster;
+    private final SchedulerRequests schedulers;
 
-    public SchedulerConfigEndpoints(PdScheduling cluster) {
-        this.cluster = cluster;
+    public SchedulerConfigEndpoints(SchedulerRequests schedulers) {
+        this.schedulers = schedulers;
     }
 
     @Override
@@ -87,25 +83,14 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> shown(HttpCall call, List<String> variables) {
-        return cluster.ask(
-                        state -> {
-                            Scheduler scheduler = state.schedulers().get(variables.get(0));
-                            Object shown = scheduler.shown();
-                            return shown == null
-                                    ? HttpReply.of(200, Replies.TEXT, "not implements")
-                                    : Replies.tree(200, shown);
-                        })
+        return schedulers
+                .config(variables.get(0))
+                .thenApply(
+                        config ->
+                                config == null
+                                        ? HttpReply.of(200, Replies.TEXT, "not implements")
+                                        : Replies.tree(200, config))
                 .exceptionally(SchedulerConfigEndpoints::failed);
-    }
-
-    private CompletableFuture<String> changed(
-            BiFunction<Scheduling, Schedulers, Schedulers.Changes> decision) {
-        return cluster.change(
-                state -> {
-                    Schedulers.Changes changes = decision.apply(state, state.schedulers());
-                    return SchedulerRecords.writes(changes, cluster.records())
-                            .answer(changes.answer());
-                });
     }
 
     private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
@@ -118,7 +103,8 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
                     DECODING.contains(name) ? Replies.message(500, e.getMessage()) : e.reply());
         }
         boolean plain = name.equals(SchedulerType.BALANCE_HOT_REGION.text());
-        return changed((state, schedulers) -> schedulers.configure(name, input))
+        return schedulers
+                .configure(name, new SchedulerOptions(input))
                 .thenApply(
                         answer ->
                                 plain
@@ -142,7 +128,8 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         } catch (BadBody e) {
             return CompletableFuture.completedFuture(e.reply());
         }
-        return changed((state, schedulers) -> schedulers.configure(variables.get(0), input))
+        return schedulers
+                .configure(variables.get(0), new SchedulerOptions(input))
                 .thenApply(answer -> HttpReply.of(200, PLAIN, answer))
                 .exceptionally(SchedulerConfigEndpoints::plainly);
     }
@@ -154,24 +141,22 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
-        return changed((state, schedulers) -> schedulers.forget(variables.get(0), id))
+        return schedulers
+                .removeStore(variables.get(0), id)
                 .thenApply(answer -> Replies.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
     private CompletionStage<HttpReply> addJob(HttpCall call, List<String> variables) {
-        Map<String, Object> input;
-        List<String> keys;
+        CompletableFuture<String> added;
         try {
-            input = JsonBody.object(call);
-            keys = SchedulerEndpoints.keys(input);
+            added = schedulers.addJob(new SchedulerOptions(JsonBody.object(call)));
         } catch (BadBody e) {
             return CompletableFuture.completedFuture(e.reply());
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
-        return changed((state, schedulers) -> schedulers.addJob(input, keys))
-                .thenApply(answer -> Replies.tree(200, answer))
+        return added.thenApply(answer -> Replies.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
@@ -186,7 +171,8 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         } catch (NumberFormatException e) {
             return CompletableFuture.completedFuture(Replies.message(400, "invalid job-id"));
         }
-        return changed((state, schedulers) -> schedulers.cancelJob(job))
+        return schedulers
+                .cancelJob(job)
                 .thenApply(answer -> Replies.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }

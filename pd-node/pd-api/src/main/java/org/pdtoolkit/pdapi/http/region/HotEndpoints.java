@@ -1,13 +1,17 @@
 package org.pdtoolkit.pdapi.http.region;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToDoubleFunction;
+import org.pdtoolkit.cluster.region.RegionStatistics;
+import org.pdtoolkit.cluster.region.RegionStatistics.HotRegions;
+import org.pdtoolkit.cluster.region.RegionStatistics.HotStore;
+import org.pdtoolkit.cluster.region.RegionStatistics.PeerLoad;
+import org.pdtoolkit.cluster.region.RegionStatistics.StoreRates;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -20,18 +24,9 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.hot.HotBuckets;
-import org.pdtoolkit.schedule.hot.HotPeer;
-import org.pdtoolkit.schedule.hot.HotPeers;
 import org.pdtoolkit.schedule.hot.Loads;
-import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -40,12 +35,12 @@ public final class HotEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final RegionStatistics statistics;
     private final GoTimes times;
 
-    public HotEndpoints(PdCluster founded, PdScheduling cluster, GoTimes times) {
+    public HotEndpoints(PdCluster founded, RegionStatistics statistics, GoTimes times) {
         this.founded = founded;
-        this.cluster = cluster;
+        this.statistics = statistics;
         this.times = times;
     }
 
@@ -67,46 +62,30 @@ public final class HotEndpoints implements HttpEndpoints {
                 }
                 ids.add(GoNumbers.id(text));
             }
-            return cluster.ask(state -> regions(state, traffic, ids))
-                    .thenApply(json -> Replies.tree(200, json));
+            return statistics
+                    .hotRegions(traffic, ids)
+                    .thenApply(hot -> Replies.tree(200, regionsJson(hot)));
         };
     }
 
-    private Map<String, Object> regions(Scheduling state, Traffic traffic, List<Long> ids) {
-        for (long id : ids) {
-            if (state.cluster().stores().get(id) == null) {
-                throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
-            }
-        }
-        HotPeers hot = state.cluster().hot();
+    private Map<String, Object> regionsJson(HotRegions hot) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("as_peer", loads(state, hot.asPeers(traffic), ids));
-        json.put("as_leader", loads(state, hot.asLeaders(traffic), ids));
+        json.put("as_peer", storesJson(hot.asPeer()));
+        json.put("as_leader", storesJson(hot.asLeader()));
         return json;
     }
 
-    private Map<String, Object> loads(Scheduling state, List<StoreLoad> loads, List<Long> ids) {
-        Map<String, Object> json = new TreeMap<>();
-        for (StoreLoad load : loads) {
-            if (ids.isEmpty() || ids.contains(load.store().id())) {
-                json.put(Long.toUnsignedString(load.store().id()), load(state, load));
-            }
+    private Map<String, Object> storesJson(List<HotStore> stores) {
+        Map<String, Object> byId = new TreeMap<>();
+        for (HotStore store : stores) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            put(json, "store_", store.rates());
+            put(json, "total_flow_", store.hotRates());
+            json.put("regions_count", (long) store.peers().size());
+            json.put("statistics", store.peers().stream().map(this::peerJson).toList());
+            byId.put(Long.toUnsignedString(store.storeId()), json);
         }
-        return json;
-    }
-
-    private Map<String, Object> load(Scheduling state, StoreLoad load) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        put(json, "store_", load.rates());
-        put(json, "total_flow_", load.hotRates());
-        json.put("regions_count", (long) load.peers().size());
-        json.put(
-                "statistics",
-                load.peers().stream()
-                        .sorted(Comparator.comparingLong(HotPeer::regionId))
-                        .map(peer -> peer(state, peer))
-                        .toList());
-        return json;
+        return byId;
     }
 
     private static void put(Map<String, Object> json, String prefix, Loads loads) {
@@ -116,18 +95,16 @@ public final class HotEndpoints implements HttpEndpoints {
         json.put(prefix + "cpu", loads.cpu());
     }
 
-    private Map<String, Object> peer(Scheduling state, HotPeer hot) {
-        Region region = state.cluster().regions().get(hot.regionId());
-        Peer peer = region == null ? null : region.peerOn(hot.storeId());
+    private Map<String, Object> peerJson(PeerLoad hot) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("store_id", hot.storeId());
         json.put("stores", hot.stores());
-        json.put("is_leader", hot.leads());
-        json.put("is_learner", peer != null && peer.isLearner());
+        json.put("is_leader", hot.leader());
+        json.put("is_learner", hot.learner());
         json.put("region_id", hot.regionId());
-        json.put("hot_degree", (long) hot.degree());
-        put(json, "flow_", hot.loads());
-        json.put("anti_count", (long) hot.patience());
+        json.put("hot_degree", (long) hot.hotDegree());
+        put(json, "flow_", hot.rates());
+        json.put("anti_count", (long) hot.antiCount());
         json.put(
                 "last_update_time",
                 ClusterEndpoints.time(times.unix(hot.updatedAt()) * NANOS_PER_MILLI));
@@ -135,62 +112,46 @@ public final class HotEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> stores(HttpCall call, List<String> variables) {
-        return cluster.ask(
-                        state -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            rates(json, "bytes", state, Loads::bytes);
-                            rates(json, "keys", state, Loads::keys);
-                            rates(json, "query", state, Loads::queries);
-                            json.put("cpu-read-rate", rates(state, Traffic.READ, Loads::cpu));
-                            return json;
-                        })
-                .thenApply(json -> Replies.tree(200, json));
+        return statistics.storeRates().thenApply(stores -> Replies.tree(200, ratesJson(stores)));
     }
 
-    private static void rates(
-            Map<String, Object> json,
-            String name,
-            Scheduling state,
-            ToDoubleFunction<Loads> dimension) {
-        json.put(name + "-write-rate", rates(state, Traffic.WRITE, dimension));
-        json.put(name + "-read-rate", rates(state, Traffic.READ, dimension));
+    private static Map<String, Object> ratesJson(List<StoreRates> stores) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("bytes-write-rate", byStore(stores, store -> store.writes().bytes()));
+        json.put("bytes-read-rate", byStore(stores, store -> store.reads().bytes()));
+        json.put("keys-write-rate", byStore(stores, store -> store.writes().keys()));
+        json.put("keys-read-rate", byStore(stores, store -> store.reads().keys()));
+        json.put("query-write-rate", byStore(stores, store -> store.writes().queries()));
+        json.put("query-read-rate", byStore(stores, store -> store.reads().queries()));
+        json.put("cpu-read-rate", byStore(stores, store -> store.reads().cpu()));
+        return json;
     }
 
-    private static Map<String, Object> rates(
-            Scheduling state, Traffic traffic, ToDoubleFunction<Loads> dimension) {
-        Map<String, Object> rates = new TreeMap<>();
-        for (Store store : state.cluster().stores().all()) {
-            if (!store.removed()) {
-                Loads loads = state.cluster().hot().rates(traffic, store);
-                rates.put(Long.toUnsignedString(store.id()), dimension.applyAsDouble(loads));
-            }
+    private static Map<String, Object> byStore(
+            List<StoreRates> stores, ToDoubleFunction<StoreRates> rate) {
+        Map<String, Object> json = new TreeMap<>();
+        for (StoreRates store : stores) {
+            json.put(Long.toUnsignedString(store.storeId()), rate.applyAsDouble(store));
         }
-        return rates;
+        return json;
     }
 
     private CompletionStage<HttpReply> buckets(HttpCall call, List<String> variables) {
         List<String> ids = Query.values(call, "region_id");
-        return cluster.ask(
-                        state -> {
-                            long least =
-                                    state.cluster()
-                                            .settings()
-                                            .count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
+        return statistics
+                .hotBuckets()
+                .thenApply(
+                        byRegion -> {
                             Map<String, Object> json = new TreeMap<>();
-                            state.cluster()
-                                    .hot()
-                                    .buckets()
-                                    .all(least)
-                                    .forEach(
-                                            (region, buckets) -> {
-                                                String id = Long.toUnsignedString(region);
-                                                if (ids.isEmpty() || ids.contains(id)) {
-                                                    json.put(id, json(buckets));
-                                                }
-                                            });
-                            return json;
-                        })
-                .thenApply(json -> Replies.tree(200, json));
+                            byRegion.forEach(
+                                    (region, buckets) -> {
+                                        String id = Long.toUnsignedString(region);
+                                        if (ids.isEmpty() || ids.contains(id)) {
+                                            json.put(id, json(buckets));
+                                        }
+                                    });
+                            return Replies.tree(200, json);
+                        });
     }
 
     private static List<Object> json(List<HotBuckets.Bucket> buckets) {

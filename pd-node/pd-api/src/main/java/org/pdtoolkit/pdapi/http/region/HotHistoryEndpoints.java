@@ -1,13 +1,17 @@
 package org.pdtoolkit.pdapi.http.region;
 
+import java.math.BigInteger;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.cluster.region.HotRegionEntry;
+import org.pdtoolkit.cluster.region.HotRegionJson;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadBody;
@@ -39,19 +43,31 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> find(HttpCall call, List<String> variables) {
         Map<String, Object> body;
-        Predicate<Map<?, ?>> wanted;
+        Predicate<HotRegionEntry> wanted;
         try {
             body = JsonBody.object(JsonBody.value(call), "Go value of type server." + REQUEST);
             time(body, "start_time");
             time(body, "end_time");
             // Of these two, none means none; of the others, all.
             wanted =
-                    one(body, "is_leaders", "is_leader", FLAG, false)
-                            .and(one(body, "is_learners", "is_learner", FLAG, false))
-                            .and(one(body, "region_ids", "region_id", "[]uint64", true))
-                            .and(one(body, "store_ids", "store_id", "[]uint64", true))
-                            .and(one(body, "peer_ids", "peer_id", "[]uint64", true))
-                            .and(one(body, "hot_region_type", "hot_region_type", "[]string", true));
+                    one(body, "is_leaders", HotRegionEntry::leader, FLAG, false)
+                            .and(one(body, "is_learners", HotRegionEntry::learner, FLAG, false))
+                            .and(
+                                    one(
+                                            body,
+                                            "region_ids",
+                                            HotRegionEntry::regionId,
+                                            "[]uint64",
+                                            true))
+                            .and(one(body, "store_ids", HotRegionEntry::storeId, "[]uint64", true))
+                            .and(one(body, "peer_ids", HotRegionEntry::peerId, "[]uint64", true))
+                            .and(
+                                    one(
+                                            body,
+                                            "hot_region_type",
+                                            HotRegionEntry::type,
+                                            "[]string",
+                                            true));
         } catch (BadBody e) {
             return V2Api.done(Replies.message(400, e.getMessage()));
         }
@@ -59,7 +75,8 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
                 .thenApply(
                         found -> {
                             Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("history_hot_region", found.isEmpty() ? null : found);
+                            List<?> entries = found.stream().map(HotRegionJson::toJson).toList();
+                            json.put("history_hot_region", entries.isEmpty() ? null : entries);
                             return Replies.tree(200, json);
                         });
     }
@@ -82,13 +99,20 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
      * @param type for the text of a refusal
      * @param noneIsAll what an empty list stands for
      */
-    private static Predicate<Map<?, ?>> one(
-            Map<String, Object> body, String list, String field, String type, boolean noneIsAll) {
+    private static Predicate<HotRegionEntry> one(
+            Map<String, Object> body,
+            String list,
+            Function<HotRegionEntry, Object> field,
+            String type,
+            boolean noneIsAll) {
         Object given = body.get(list);
         if (given != null && !(given instanceof List<?>)) {
             throw unfit(given, list, type);
         }
-        Set<Object> values = given == null ? Set.of() : new HashSet<>((List<?>) given);
-        return line -> values.isEmpty() ? noneIsAll : values.contains(line.get(field));
+        Set<Object> values = new HashSet<>();
+        for (Object value : given == null ? List.of() : (List<?>) given) {
+            values.add(value instanceof BigInteger unsigned ? unsigned.longValue() : value);
+        }
+        return entry -> values.isEmpty() ? noneIsAll : values.contains(field.apply(entry));
     }
 }

@@ -1,9 +1,9 @@
 package org.pdtoolkit.pdapi.http.region;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -13,26 +13,22 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.cluster.RegionSurvey;
 import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
-import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Region;
 
 /** Regions with something about them: too few peers, a peer that is down, an unusual size. */
 public final class RegionCheckEndpoints implements HttpEndpoints {
     private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final RegionStatistics statistics;
     private final BackgroundPool readers;
 
     /**
      * @param readers look at all regions
      */
-    public RegionCheckEndpoints(PdCluster founded, PdScheduling cluster, BackgroundPool readers) {
+    public RegionCheckEndpoints(
+            PdCluster founded, RegionStatistics statistics, BackgroundPool readers) {
         this.founded = founded;
-        this.cluster = cluster;
+        this.statistics = statistics;
         this.readers = readers;
     }
 
@@ -49,7 +45,8 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> found(Condition condition) {
-        return cluster.ask(state -> RegionSurvey.of(state.cluster()))
+        return statistics
+                .survey()
                 .thenCompose(
                         survey ->
                                 readers.submit(
@@ -68,19 +65,8 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                 new KeySpan(
                         RegionEndpoints.hex(Query.first(call, "startKey")),
                         RegionEndpoints.hex(Query.first(call, "endKey")));
-        return cluster.ask(state -> Replies.message(200, replicated(state, span)));
-    }
-
-    private static String replicated(Scheduling state, KeySpan span) {
-        List<Region> lacking = new ArrayList<>();
-        for (Region region : state.cluster().regions().scan(span, 0)) {
-            if (!Replicas.fullyReplicated(state.cluster(), region)) {
-                lacking.add(region);
-            }
-        }
-        boolean waits =
-                lacking.stream()
-                        .anyMatch(region -> state.patrol().check().waitsForStores(region.id()));
-        return lacking.isEmpty() ? "REPLICATED" : waits ? "PENDING" : "INPROGRESS";
+        return statistics
+                .replicationState(span)
+                .thenApply(state -> Replies.message(200, state.name()));
     }
 }

@@ -140,8 +140,7 @@ public final class RegionEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> byKey(HttpCall call, List<String> variables) {
         Bytes key = key(call, RawQuery.bytes(last(call.rawPath())));
-        // The text has a slip in PD: a place for the key that nothing is put into.
-        return done(one(found(cluster.regions().at(key), "%v")));
+        return done(one(found(cluster.regions().at(key), RegionJson.key(key))));
     }
 
     private static String last(String rawPath) {

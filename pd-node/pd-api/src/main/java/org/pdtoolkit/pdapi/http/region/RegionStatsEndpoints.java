@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.region;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -22,14 +23,20 @@ import org.pdtoolkit.schedule.region.RegionReads;
 public final class RegionStatsEndpoints implements HttpEndpoints {
     private final PdCluster founded;
     private final PdScheduling cluster;
+    private final RegionStatistics statistics;
     private final BackgroundPool readers;
 
     /**
      * @param readers add the regions up
      */
-    public RegionStatsEndpoints(PdCluster founded, PdScheduling cluster, BackgroundPool readers) {
+    public RegionStatsEndpoints(
+            PdCluster founded,
+            PdScheduling cluster,
+            RegionStatistics statistics,
+            BackgroundPool readers) {
         this.founded = founded;
         this.cluster = cluster;
+        this.statistics = statistics;
         this.readers = readers;
     }
 
@@ -49,12 +56,11 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
             return summed(regions, span, null);
         }
         String engine = Query.first(call, "engine");
-        return cluster.ask(state -> RegionSums.Heat.of(state, engine))
-                .thenCompose(heat -> summed(regions, span, heat));
+        return statistics.hotLoads(engine).thenCompose(hot -> summed(regions, span, hot));
     }
 
     private CompletableFuture<HttpReply> summed(
-            RegionReads regions, KeySpan span, RegionSums.Heat heat) {
-        return readers.submit(() -> Replies.tree(200, RegionSums.of(regions.scan(span, 0), heat)));
+            RegionReads regions, KeySpan span, RegionStatistics.HotLoads hot) {
+        return readers.submit(() -> Replies.tree(200, RegionSums.of(regions.scan(span, 0), hot)));
     }
 }

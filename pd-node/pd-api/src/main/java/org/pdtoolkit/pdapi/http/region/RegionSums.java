@@ -1,18 +1,15 @@
 package org.pdtoolkit.pdapi.http.region;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.hot.HotPeer;
+import org.pdtoolkit.cluster.region.RegionStatistics.HotLoads;
+import org.pdtoolkit.cluster.region.RegionStatistics.PeerKey;
 import org.pdtoolkit.schedule.hot.Loads;
-import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Adds regions up: how much data, and how much of it each store has.
@@ -32,36 +29,8 @@ final class RegionSums {
     private static final String LEADER_READS = "store_leader_read_";
     private static final String PEER_READS = "store_peer_read_";
 
-    /** The load of a peer that is hot. */
-    private record Place(Traffic traffic, long region, long store) {}
-
-    /** Which stores count, with their engines, and what is hot on them. */
-    record Heat(Map<Long, String> engines, Map<Place, Loads> loads) {
-        /**
-         * @param engine {@code tikv}, {@code tiflash}, or anything else for all stores
-         */
-        static Heat of(Scheduling state, String engine) {
-            Map<Long, String> engines = new TreeMap<>();
-            for (Store store : state.cluster().stores().all()) {
-                String its = store.info().tiflash() ? "tiflash" : "tikv";
-                if (its.equals(engine) || !(engine.equals("tikv") || engine.equals("tiflash"))) {
-                    engines.put(store.id(), its);
-                }
-            }
-            Map<Place, Loads> loads = new HashMap<>();
-            for (Traffic traffic : Traffic.values()) {
-                for (StoreLoad store : state.cluster().hot().asPeers(traffic)) {
-                    for (HotPeer hot : store.peers()) {
-                        loads.put(new Place(traffic, hot.regionId(), hot.storeId()), hot.loads());
-                    }
-                }
-            }
-            return new Heat(engines, loads);
-        }
-    }
-
     /** Null: all stores count, and no load. */
-    private final Heat heat;
+    private final HotLoads hot;
 
     private long regions;
     private long empty;
@@ -73,8 +42,8 @@ final class RegionSums {
     /** By name, then by store. */
     private final Map<String, Map<String, Object>> stores = new TreeMap<>();
 
-    private RegionSums(Heat heat) {
-        this.heat = heat;
+    private RegionSums(HotLoads hot) {
+        this.hot = hot;
     }
 
     /** Only how many there are. */
@@ -85,12 +54,12 @@ final class RegionSums {
     }
 
     /**
-     * @param heat null to leave loads out
+     * @param hot null to leave loads out
      */
-    static Map<String, Object> of(Collection<Region> regions, Heat heat) {
-        RegionSums sums = new RegionSums(heat);
-        if (heat != null) {
-            heat.engines().keySet().forEach(sums::begin);
+    static Map<String, Object> of(Collection<Region> regions, HotLoads hot) {
+        RegionSums sums = new RegionSums(hot);
+        if (hot != null) {
+            hot.engines().keySet().forEach(sums::begin);
         }
         regions.forEach(sums::add);
         return sums.json(true);
@@ -117,26 +86,26 @@ final class RegionSums {
         keys += region.flow().keys();
         if (region.leader() != null && counts(region.leader())) {
             add(region, region.leader(), 0, 2, 3);
-            heat(region, region.leader(), Traffic.READ, LEADER_READS);
+            addLoad(region, region.leader(), Traffic.READ, LEADER_READS);
         }
         for (Peer peer : region.peers()) {
             if (counts(peer)) {
                 add(region, peer, 1, 4, 5);
-                heat(region, peer, Traffic.READ, PEER_READS);
-                heat(region, peer, Traffic.WRITE, WRITES);
+                addLoad(region, peer, Traffic.READ, PEER_READS);
+                addLoad(region, peer, Traffic.WRITE, WRITES);
             }
         }
     }
 
     private boolean counts(Peer peer) {
-        return heat == null || heat.engines().containsKey(peer.storeId());
+        return hot == null || hot.engines().containsKey(peer.storeId());
     }
 
-    private void heat(Region region, Peer peer, Traffic traffic, String name) {
+    private void addLoad(Region region, Peer peer, Traffic traffic, String name) {
         Loads loads =
-                heat == null
+                hot == null
                         ? null
-                        : heat.loads().get(new Place(traffic, region.id(), peer.storeId()));
+                        : hot.loads().get(new PeerKey(traffic, region.id(), peer.storeId()));
         if (loads != null) {
             add(name, Long.toUnsignedString(peer.storeId()), loads);
         }
@@ -179,14 +148,14 @@ final class RegionSums {
                 json.put(name, withStores ? Map.of() : null);
             }
         }
-        if (heat != null) {
+        if (hot != null) {
             for (String lead : new String[] {WRITES, LEADER_READS, PEER_READS}) {
                 for (String what : new String[] {"bytes", "keys", "query"}) {
                     json.put(lead + what, stores.getOrDefault(lead + what, Map.of()));
                 }
             }
             Map<String, Object> engines = new TreeMap<>();
-            heat.engines().forEach((id, name) -> engines.put(Long.toUnsignedString(id), name));
+            hot.engines().forEach((id, name) -> engines.put(Long.toUnsignedString(id), name));
             json.put("store_engine", engines);
         }
         return json;

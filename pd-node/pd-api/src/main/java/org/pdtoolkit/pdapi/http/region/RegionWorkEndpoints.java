@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
@@ -17,6 +16,7 @@ import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.pdapi.http.operator.OperatorBodies;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -99,15 +99,7 @@ public final class RegionWorkEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> accelerated(
             HttpCall call, List<KeySpan> spans, String answer) {
         int limit = RegionEndpoints.limit(call, ACCELERATED);
-        return cluster.ask(
-                state -> {
-                    for (KeySpan span : spans) {
-                        for (Region region : state.cluster().regions().scan(span, limit)) {
-                            state.patrol().lookSoon(region.id());
-                        }
-                    }
-                    return Replies.text(answer);
-                });
+        return requests.accelerate(spans, limit).thenApply(done -> Replies.text(answer));
     }
 
     private static boolean given(Map<String, Object> body, String name) {
@@ -145,9 +137,9 @@ public final class RegionWorkEndpoints implements HttpEndpoints {
             List<Long> ids, String group, Map<String, Object> body) {
         if (ids.stream().allMatch(id -> cluster.regions().get(id) == null)) {
             return CompletableFuture.failedFuture(
-                    // PD leaves the place for the id as it is.
                     ids.size() == 1
-                            ? new Refusal(RequestErrors.REGION_UNKNOWN, "%v")
+                            ? new Refusal(
+                                    RequestErrors.REGION_UNKNOWN, Long.toUnsignedString(ids.get(0)))
                             : new Refusal(RequestErrors.REGIONS_EMPTY));
         }
         return requests.scatter(ids, group, retries(body), false);
@@ -196,8 +188,7 @@ public final class RegionWorkEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> operator(HttpCall call, List<String> variables) {
         Map<String, Object> body = JsonBody.object(call);
         if (!"scatter-regions".equals(body.get("name"))) {
-            OperatorRequests.Request request = OperatorRequests.of(body);
-            return requests.operator(request)
+            return requests.operator(OperatorBodies.parse(body))
                     .thenApply(started -> Replies.message(200, "The operator is created."));
         }
         // PD wants the list even beside a range, which then counts alone.

@@ -2,12 +2,12 @@ package org.pdtoolkit.pdapi.http.rule;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.rule.AffinityRecords;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
@@ -20,10 +20,7 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.GroupErrors;
@@ -41,12 +38,12 @@ public final class AffinityEndpoints implements HttpEndpoints {
     private static final String LIST = "affinity_groups";
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
+
     private final AffinityRequests requests;
 
-    public AffinityEndpoints(PdCluster founded, PdScheduling cluster, AffinityRequests requests) {
+    public AffinityEndpoints(PdCluster founded, AffinityRequests requests) {
         this.founded = founded;
-        this.cluster = cluster;
+
         this.requests = requests;
     }
 
@@ -80,30 +77,19 @@ public final class AffinityEndpoints implements HttpEndpoints {
         return view.fitting() > 0 && view.fitting() == view.regions() ? "stable" : "preparing";
     }
 
-    /** Those of the ids that there are. */
-    private CompletionStage<HttpReply> shown(Iterable<String> ids) {
-        return cluster.ask(
-                        state -> {
-                            Map<String, Object> groups = new TreeMap<>();
-                            for (String id : ids) {
-                                AffinityGroups.View view = state.cluster().affinity().get(id);
-                                if (view != null) {
-                                    groups.put(id, json(view));
-                                }
-                            }
-                            return Map.of(LIST, groups);
-                        })
-                .thenApply(AffinityEndpoints::tree);
+    private static HttpReply listReply(List<AffinityGroups.View> views) {
+        Map<String, Object> groups = new TreeMap<>();
+        views.forEach(view -> groups.put(view.group().id(), json(view)));
+        return tree(Map.of(LIST, groups));
+    }
+
+    private CompletionStage<HttpReply> shown(Collection<String> ids) {
+        return requests.find(ids).thenApply(AffinityEndpoints::listReply);
     }
 
     private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
         if (!Query.has(call, "ids")) {
-            return cluster.ask(
-                            state ->
-                                    state.cluster().affinity().all().stream()
-                                            .map(view -> view.group().id())
-                                            .toList())
-                    .thenCompose(this::shown);
+            return requests.all().thenApply(AffinityEndpoints::listReply);
         }
         List<String> ids =
                 Query.values(call, "ids").stream()
@@ -117,18 +103,14 @@ public final class AffinityEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
         String id = variables.get(0);
         AffinityRequests.checkId(id);
-        return cluster.ask(state -> state.cluster().affinity().get(id))
+        return requests.find(List.of(id))
                 .thenApply(
-                        view -> {
-                            if (view == null) {
+                        found -> {
+                            if (found.isEmpty()) {
                                 throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
                             }
-                            return tree(json(view));
+                            return tree(json(found.get(0)));
                         });
-    }
-
-    private <T> CompletionStage<T> changed(Function<Scheduling, Change<T>> decision) {
-        return cluster.change(decision);
     }
 
     private CompletionStage<HttpReply> createOrDelete(HttpCall call, List<String> variables) {
@@ -157,9 +139,8 @@ public final class AffinityEndpoints implements HttpEndpoints {
         if (groups.isEmpty()) {
             throw new Refusal(GroupErrors.AFFINITY_CONTENT, "no affinity groups provided");
         }
-        boolean addMissing = flag(call, "skip_exist_check");
-        return changed(state -> requests.create(state, groups, addMissing))
-                .thenCompose(done -> shown(groups.keySet()));
+        boolean skipExisting = flag(call, "skip_exist_check");
+        return requests.create(groups, skipExisting).thenCompose(done -> shown(groups.keySet()));
     }
 
     private static Map<?, ?> body(HttpCall call, String struct, Map<String, String> types) {
@@ -227,8 +208,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
             throw new Refusal(GroupErrors.AFFINITY_EMPTY, "no group ids provided");
         }
         boolean force = Boolean.TRUE.equals(body.get("force"));
-        return changed(state -> requests.delete(state, ids, force))
-                .thenApply(done -> tree(Map.of("deleted", ids)));
+        return requests.delete(ids, force).thenApply(done -> tree(Map.of("deleted", ids)));
     }
 
     private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {
@@ -250,8 +230,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
         }
         List<String> all = new ArrayList<>(add.keySet());
         all.addAll(remove.keySet());
-        return changed(state -> requests.change(state, add, remove))
-                .thenCompose(done -> shown(all));
+        return requests.modifyRanges(add, remove).thenCompose(done -> shown(all));
     }
 
     private static Map<String, List<KeySpan>> modifications(Object list) {
@@ -277,8 +256,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
             stores.forEach(store -> voters.add(store(store)));
         }
         long leader = store(body.get("leader_store_id"));
-        return changed(state -> requests.place(state, variables.get(0), leader, voters))
-                .thenApply(view -> tree(json(view)));
+        return requests.place(variables.get(0), leader, voters).thenApply(view -> tree(json(view)));
     }
 
     private static long store(Object value) {
@@ -293,7 +271,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         List<String> ids = List.of(variables.get(0));
         boolean force = flag(call, "force");
-        return changed(state -> requests.delete(state, ids, force))
+        return requests.delete(ids, force)
                 .thenApply(done -> V2Api.message(200, "Affinity group deleted successfully."));
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.cluster.rule.LabelForm;
-import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -23,14 +23,11 @@ import org.pdtoolkit.net.rest.PathText;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
-import org.pdtoolkit.wire.Refusal;
-import org.pdtoolkit.wire.RequestErrors;
 
 /** Labels of key ranges: the rules that put them there, and what a region has of them. */
 public final class LabelEndpoints implements HttpEndpoints {
@@ -49,22 +46,23 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private final PdCluster founded;
     private final PdScheduling cluster;
+    private final LabelRequests requests;
     private final LongSupplier unixMillis;
     private final Executor readers;
-
-    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
-    public LabelEndpoints(PdCluster founded, PdScheduling cluster, LongSupplier unixMillis) {
-        this(founded, cluster, unixMillis, Runnable::run);
-    }
 
     /**
      * @param readers renders lists of rules and labels
      */
     public LabelEndpoints(
-            PdCluster founded, PdScheduling cluster, LongSupplier unixMillis, Executor readers) {
+            PdCluster founded,
+            PdScheduling cluster,
+            LabelRequests requests,
+            LongSupplier unixMillis,
+            Executor readers) {
         this.readers = readers;
         this.founded = founded;
         this.cluster = cluster;
+        this.requests = requests;
         this.unixMillis = unixMillis;
     }
 
@@ -83,7 +81,7 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> shown(Function<RegionLabels, Object> view) {
         return Listings.render(
-                cluster.ask(state -> state.cluster().labels()),
+                requests.labels(),
                 labels -> view.apply(labels.at(unixMillis.getAsLong())),
                 readers);
     }
@@ -107,10 +105,7 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> changed(
             List<String> deleted, List<LabelRule> set, HttpReply answer) {
-        return cluster.change(
-                state ->
-                        LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
-                                .answer(answer));
+        return requests.patch(deleted, set).thenApply(done -> answer);
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
@@ -154,7 +149,8 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
         String id = PathText.decoded(variables.get(0));
-        return cluster.ask(state -> state.cluster().labels().at(unixMillis.getAsLong()).get(id))
+        return requests.labels()
+                .thenApply(labels -> labels.at(unixMillis.getAsLong()).get(id))
                 .thenApply(
                         rule ->
                                 rule == null
@@ -164,15 +160,7 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         String id = PathText.decoded(variables.get(0));
-        return cluster.change(
-                state -> {
-                    if (!LabelRecords.exists(state.cluster(), id)) {
-                        throw new Refusal(RequestErrors.LABEL_RULE_UNKNOWN, id);
-                    }
-                    return new Change.Writes()
-                            .delete(LabelRecords.RULES + id)
-                            .answer(Replies.text("Delete rule successfully."));
-                });
+        return requests.delete(id).thenApply(done -> Replies.text("Delete rule successfully."));
     }
 
     private CompletionStage<HttpReply> region(

@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.pdtoolkit.cluster.record.StoredJson;
+import org.pdtoolkit.cluster.rule.RuleForm;
+import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.rest.JsonBody;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleInput;
 
 /**
  * Bodies with placement rules. They are compared with the types that PD decodes them to, so that
@@ -47,11 +52,28 @@ final class RuleBodies {
 
     private RuleBodies() {}
 
-    static Map<?, ?> rule(Object body) {
-        return rule(body, "");
+    static RuleInput rule(Object body) {
+        return RuleForm.input(ruleFields(body, ""));
     }
 
-    private static Map<?, ?> rule(Object body, String inside) {
+    /** Parses a batch. As in PD, an action other than add or del is ignored. */
+    static List<RuleRequests.Operation> batch(List<?> body) {
+        List<RuleRequests.Operation> operations = new ArrayList<>();
+        for (Map<?, ?> fields : each(body, one -> ruleFields(one, ""))) {
+            if ("add".equals(fields.get("action"))) {
+                operations.add(new RuleRequests.Add(RuleForm.input(fields)));
+            } else if ("del".equals(fields.get("action"))) {
+                operations.add(
+                        new RuleRequests.Delete(
+                                StoredJson.string(fields, "group_id"),
+                                StoredJson.string(fields, "id"),
+                                StoredJson.flag(fields, "delete_by_id_prefix")));
+            }
+        }
+        return operations;
+    }
+
+    private static Map<?, ?> ruleFields(Object body, String inside) {
         Map<String, Object> rule = typed(body, "placement.Rule", inside, RULE);
         String constraint = "placement.LabelConstraint";
         String path = inside + "label_constraints.";
@@ -62,15 +84,26 @@ final class RuleBodies {
         return rule;
     }
 
-    static Map<?, ?> group(Object body) {
-        return typed(body, "placement.RuleGroup", "", GROUP);
+    static RuleGroup group(Object body) {
+        return RuleForm.group(typed(body, "placement.RuleGroup", "", GROUP));
     }
 
-    static Map<?, ?> bundle(Object body) {
-        Map<String, Object> bundle = typed(body, "placement.GroupBundle", "", BUNDLE);
-        bundle.computeIfPresent(
-                "rules", (name, rules) -> each((List<?>) rules, one -> rule(one, "rules.")));
-        return bundle;
+    /**
+     * @param defaultId the group id to use if the body has none
+     */
+    static RuleRequests.Bundle bundle(Object body, String defaultId) {
+        Map<String, Object> fields = typed(body, "placement.GroupBundle", "", BUNDLE);
+        List<RuleInput> rules = new ArrayList<>();
+        for (Object rule : StoredJson.list(fields, "rules")) {
+            rules.add(RuleForm.input(ruleFields(rule, "rules.")));
+        }
+        String id = StoredJson.string(fields, "group_id");
+        RuleGroup group =
+                new RuleGroup(
+                        id.isEmpty() ? defaultId : id,
+                        StoredJson.integer(fields, "group_index"),
+                        StoredJson.flag(fields, "group_override"));
+        return new RuleRequests.Bundle(group, rules);
     }
 
     /** Each item of a list as one of the methods above reads it. */

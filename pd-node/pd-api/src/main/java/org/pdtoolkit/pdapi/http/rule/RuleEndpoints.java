@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.rule.RuleForm;
@@ -25,18 +24,12 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.RequestPattern;
 import org.pdtoolkit.pdapi.http.region.RegionJson;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
@@ -44,23 +37,17 @@ import org.pdtoolkit.wire.RequestErrors;
 /** Placement rules, alone, by group and as bundles of a group with its rules. */
 public final class RuleEndpoints implements HttpEndpoints {
     private final PdCluster founded;
-    private final PdScheduling cluster;
+
     private final RuleRequests requests;
     private final Executor readers;
-
-    /** Renders lists on the thread that answers {@link PdScheduling#ask}. */
-    public RuleEndpoints(PdCluster founded, PdScheduling cluster, RuleRequests requests) {
-        this(founded, cluster, requests, Runnable::run);
-    }
 
     /**
      * @param readers renders lists of rules
      */
-    public RuleEndpoints(
-            PdCluster founded, PdScheduling cluster, RuleRequests requests, Executor readers) {
+    public RuleEndpoints(PdCluster founded, RuleRequests requests, Executor readers) {
         this.readers = readers;
         this.founded = founded;
-        this.cluster = cluster;
+
         this.requests = requests;
     }
 
@@ -71,8 +58,8 @@ public final class RuleEndpoints implements HttpEndpoints {
                 .add("POST", "/config/rules", ruled(this::setAll))
                 .add("POST", "/config/rules/batch", ruled(this::batch))
                 .add("GET", "/config/rules/group/{group}", this::ofGroup)
-                .add("GET", "/config/rules/region/{region}", this::ofRegion)
-                .add("GET", "/config/rules/region/{region}/detail", this::fit)
+                .add("GET", "/config/rules/region/{region}", ruled(this::ofRegion))
+                .add("GET", "/config/rules/region/{region}/detail", ruled(this::fit))
                 .add("GET", "/config/rules/key/{key}", this::ofKey)
                 .add("GET", "/config/rule/{group}/{id}", this::one)
                 .add("POST", "/config/rule", ruled(this::set))
@@ -91,40 +78,19 @@ public final class RuleEndpoints implements HttpEndpoints {
     /** A page that looks at the request only where placement rules are on. */
     private HttpEndpoint ruled(HttpEndpoint page) {
         return (call, variables) ->
-                ask(state -> true).thenCompose(on -> page.answer(call, variables));
-    }
-
-    private <T> CompletionStage<T> ask(Function<Scheduling, T> question) {
-        return cluster.ask(
-                state -> {
-                    requireRules(state);
-                    return question.apply(state);
-                });
-    }
-
-    private static void requireRules(Scheduling state) {
-        if (!state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
-            throw new Refusal(RequestErrors.RULES_DISABLED);
-        }
+                requests.rules().thenCompose(rules -> page.answer(call, variables));
     }
 
     private CompletionStage<HttpReply> shown(Function<RuleSet, Object> view) {
-        return ask(state -> view.apply(state.cluster().rules()))
-                .thenApply(shown -> Replies.tree(200, shown));
+        return requests.rules().thenApply(rules -> Replies.tree(200, view.apply(rules)));
     }
 
     private CompletionStage<HttpReply> listed(Function<RuleSet, Object> view) {
-        return Listings.render(ask(state -> state.cluster().rules()), view, readers);
+        return Listings.render(requests.rules(), view, readers);
     }
 
-    private CompletionStage<HttpReply> changed(
-            Function<Scheduling, Change<Void>> decision, String answer) {
-        return cluster.change(
-                        state -> {
-                            requireRules(state);
-                            return decision.apply(state);
-                        })
-                .thenApply(done -> Replies.message(200, answer));
+    private static CompletionStage<HttpReply> reply(CompletionStage<Void> change, String message) {
+        return change.thenApply(done -> Replies.message(200, message));
     }
 
     private static Object rules(List<Rule> rules) {
@@ -150,25 +116,19 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
-        List<Map<?, ?>> rules =
-                RuleBodies.each(
-                        JsonBody.list(call, "Go value of type []*placement.Rule"),
-                        RuleBodies::rule);
-        return changed(state -> requests.set(state, rules), "Update rules successfully.");
+        List<?> body = JsonBody.list(call, "Go value of type []*placement.Rule");
+        List<RuleInput> rules = body.stream().map(RuleBodies::rule).toList();
+        return reply(requests.set(rules), "Update rules successfully.");
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
-        Map<?, ?> rule = RuleBodies.rule(JsonBody.value(call));
-        return changed(state -> requests.set(state, List.of(rule)), "Update rule successfully.");
+        RuleInput rule = RuleBodies.rule(JsonBody.value(call));
+        return reply(requests.set(List.of(rule)), "Update rule successfully.");
     }
 
     private CompletionStage<HttpReply> batch(HttpCall call, List<String> variables) {
-        List<Map<?, ?>> operations =
-                RuleBodies.each(
-                        JsonBody.list(call, "Go value of type []placement.RuleOp"),
-                        RuleBodies::rule);
-        return changed(
-                state -> requests.batch(state, operations), "Batch operations successfully.");
+        List<?> body = JsonBody.list(call, "Go value of type []placement.RuleOp");
+        return reply(requests.batch(RuleBodies.batch(body)), "Batch operations successfully.");
     }
 
     private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
@@ -179,28 +139,22 @@ public final class RuleEndpoints implements HttpEndpoints {
                 });
     }
 
-    private static Region region(Scheduling state, String text) {
-        long id;
+    private static long regionId(String text) {
         try {
-            id = GoNumbers.id(text);
+            return GoNumbers.id(text);
         } catch (Refusal e) {
             throw new Refusal(RequestErrors.REGION_ID);
         }
-        Region region = state.cluster().regions().get(id);
-        if (region == null) {
-            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
-        }
-        return region;
     }
 
     private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {
-        return ask(state -> state.cluster().rules().of(region(state, variables.get(0))))
+        return requests.rulesOf(regionId(variables.get(0)))
                 .thenApply(rules -> Replies.tree(200, rules.isEmpty() ? null : rules(rules)));
     }
 
     private CompletionStage<HttpReply> fit(HttpCall call, List<String> variables) {
-        return ask(state -> json(Replicas.fit(state.cluster(), region(state, variables.get(0)))))
-                .thenApply(fit -> Replies.tree(200, fit));
+        return requests.fit(regionId(variables.get(0)))
+                .thenApply(fit -> Replies.tree(200, json(fit)));
     }
 
     private static Map<String, Object> json(RegionFit fit) {
@@ -247,45 +201,37 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
-        return changed(
-                state ->
-                        requests.change(
-                                state, change -> change.delete(variables.get(0), variables.get(1))),
-                "Delete rule successfully.");
+        return reply(
+                requests.delete(variables.get(0), variables.get(1)), "Delete rule successfully.");
     }
 
     private CompletionStage<HttpReply> group(HttpCall call, List<String> variables) {
-        return ask(state -> {
-                    RuleGroup group = state.cluster().rules().group(variables.get(0));
-                    return group == null
-                            ? Replies.tree(404, null)
-                            : Replies.tree(200, RuleForm.toJson(group));
-                })
-                .thenApply(reply -> reply);
+        return requests.rules()
+                .thenApply(
+                        rules -> {
+                            RuleGroup group = rules.group(variables.get(0));
+                            return group == null
+                                    ? Replies.tree(404, null)
+                                    : Replies.tree(200, RuleForm.toJson(group));
+                        });
     }
 
     private CompletionStage<HttpReply> setGroup(HttpCall call, List<String> variables) {
-        RuleGroup group = RuleForm.group(RuleBodies.group(JsonBody.value(call)));
-        return changed(
-                state -> requests.change(state, change -> change.setGroup(group)),
-                "Update rule group successfully.");
+        RuleGroup group = RuleBodies.group(JsonBody.value(call));
+        return reply(requests.setGroup(group), "Update rule group successfully.");
     }
 
     private CompletionStage<HttpReply> deleteGroup(HttpCall call, List<String> variables) {
-        return changed(
-                state -> requests.change(state, change -> change.deleteGroup(variables.get(0))),
-                "Delete rule group successfully.");
+        return reply(requests.deleteGroup(variables.get(0)), "Delete rule group successfully.");
     }
 
     private CompletionStage<HttpReply> setBundles(HttpCall call, List<String> variables) {
-        List<Map<?, ?>> bundles =
-                RuleBodies.each(
-                        JsonBody.list(call, "Go value of type []placement.GroupBundle"),
-                        RuleBodies::bundle);
-        boolean only = !Query.has(call, "partial");
-        return changed(
-                state -> requests.setBundles(state, bundles, only),
-                "Update rules and groups successfully.");
+        List<?> body = JsonBody.list(call, "Go value of type []placement.GroupBundle");
+        List<RuleRequests.Bundle> bundles =
+                body.stream().map(one -> RuleBodies.bundle(one, "")).toList();
+        boolean replaceAll = !Query.has(call, "partial");
+        return reply(
+                requests.setBundles(bundles, replaceAll), "Update rules and groups successfully.");
     }
 
     private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
@@ -295,30 +241,21 @@ public final class RuleEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {
         String id = variables.get(0);
-        Map<String, Object> bundle = new LinkedHashMap<>();
-        RuleBodies.bundle(JsonBody.value(call))
-                .forEach((name, value) -> bundle.put((String) name, value));
-        Object named = bundle.get("group_id");
-        if (named == null || named.equals("")) {
-            bundle.put("group_id", id);
-        } else if (!named.equals(id)) {
-            throw new Refusal(RequestErrors.RULE_GROUP_DIFFERS, named, id);
+        RuleRequests.Bundle bundle = RuleBodies.bundle(JsonBody.value(call), id);
+        if (!bundle.group().id().equals(id)) {
+            throw new Refusal(RequestErrors.RULE_GROUP_DIFFERS, bundle.group().id(), id);
         }
-        return changed(
-                state -> requests.setBundles(state, List.of(bundle), false),
+        return reply(
+                requests.setBundles(List.of(bundle), false),
                 "Update group and rules successfully.");
     }
 
     private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
         String id = PathText.decoded(variables.get(0));
-        Consumer<RuleChange> edit;
-        if (Query.has(call, "regexp")) {
-            RequestPattern groups = RequestPattern.compile(id);
-            edit = change -> change.deleteBundles(groups);
-        } else {
-            edit = change -> change.deleteBundle(id);
-        }
-        return changed(
-                state -> requests.change(state, edit), "Delete group and rules successfully.");
+        CompletionStage<Void> deleted =
+                Query.has(call, "regexp")
+                        ? requests.deleteBundles(RequestPattern.compile(id))
+                        : requests.deleteBundle(id);
+        return reply(deleted, "Delete group and rules successfully.");
     }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.operator.CommandMessages;
 import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.work.AdapterTimer;
@@ -41,7 +42,9 @@ class SplitLimitsTest {
     private final Cluster state = cluster.scheduling.cluster();
     private final AdapterTimer timer = new AdapterTimer();
     private final CallsPort port =
-            new CallsPort(placement, List.of(new SplitCalls(cluster, placement, () -> false)));
+            new CallsPort(
+                    placement,
+                    List.of(new SplitCalls(new RegionSplits(cluster, placement, () -> false))));
 
     SplitLimitsTest() {
         state.settings(

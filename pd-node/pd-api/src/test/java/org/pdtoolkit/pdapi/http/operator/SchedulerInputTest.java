@@ -24,9 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.Upkeep;
@@ -34,6 +35,7 @@ import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
@@ -119,11 +121,14 @@ class SchedulerInputTest {
         // The scheduler records first, so that every scheduler starts with its own.
         new TreeMap<>(records).descendingMap().forEach(cluster::with);
         router = new Router();
-        new RegionWorkEndpoints(
-                        placement, cluster, new RegionRequests(new LongRequests(cluster, timer)))
+        new RegionWorkEndpoints(placement, cluster, new RegionRequests(cluster, timer))
                 .addTo(router);
-        new TimedEndpoints(placement, cluster, () -> 0, () -> 0).addTo(router);
-        new SchedulerConfigEndpoints(cluster).addTo(router);
+        GoTimes times = new GoTimes(() -> 0, () -> 0);
+        SchedulerRequests schedulers = new SchedulerRequests(cluster);
+        new OperatorEndpoints(placement, new OperatorControl(cluster, times::text), times)
+                .addTo(router);
+        new SchedulerEndpoints(placement, schedulers, times).addTo(router);
+        new SchedulerConfigEndpoints(schedulers).addTo(router);
     }
 
     private Cluster state() {

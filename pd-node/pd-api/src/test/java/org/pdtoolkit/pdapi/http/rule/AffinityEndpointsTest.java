@@ -51,7 +51,7 @@ class AffinityEndpointsTest {
                             .build();
             cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
         }
-        new AffinityEndpoints(placement, cluster, new AffinityRequests(() -> NOW)).addTo(router);
+        new AffinityEndpoints(placement, new AffinityRequests(cluster, () -> NOW)).addTo(router);
         assertEquals(
                 "200 {\"affinity_groups\":{\"t7\":{" + NEW.formatted("t7", 1) + "}}}",
                 answer("POST", "", groups("t7", "azA1", "azA4")));

@@ -66,8 +66,8 @@ class RuleCostTest {
                 for (int i = from; i < until; i++) {
                     groups.put("a" + i, List.of(RuleFixture.span(i, i + 1)));
                 }
-                AffinityRequests requests = new AffinityRequests(() -> RuleFixture.NOW);
-                pd.store.change(state -> requests.create(state, groups, false)).join();
+                AffinityRequests requests = new AffinityRequests(pd.store, () -> RuleFixture.NOW);
+                requests.create(groups, false).join();
             } else if (name().endsWith("RULES")) {
                 IntFunction<String> rule = i -> rule("r" + i, keys(i), "");
                 pd.call("POST", RuleFixture.RULES, "[" + join(from, until, rule) + "]");

@@ -16,6 +16,7 @@ import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.rule.AffinityRecords;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
 import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
@@ -48,9 +49,11 @@ final class RuleFixture {
     RuleFixture() {
         ScriptedPlacement placement = new ScriptedPlacement();
         placement.bootstrapped = true;
-        new RuleEndpoints(placement, store, new RuleRequests(store, () -> NOW)).addTo(router);
-        new LabelEndpoints(placement, store, () -> NOW).addTo(router);
-        new AffinityEndpoints(placement, store, new AffinityRequests(() -> NOW)).addTo(router);
+        new RuleEndpoints(placement, new RuleRequests(store, () -> NOW), Runnable::run)
+                .addTo(router);
+        new LabelEndpoints(placement, store, new LabelRequests(store), () -> NOW, Runnable::run)
+                .addTo(router);
+        new AffinityEndpoints(placement, new AffinityRequests(store, () -> NOW)).addTo(router);
     }
 
     /** Returns the status and the body of the response. */

@@ -1,0 +1,154 @@
+package org.pdtoolkit.cluster.operator;
+
+import java.math.BigDecimal;
+import org.pdtoolkit.cluster.record.SettingForm;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
+import org.pdtoolkit.schedule.option.RegionSizes;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.scheduler.Scheduler;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreLimits;
+
+/**
+ * Describes a {@link Reason} for users. A description names the setting or scheduler that causes
+ * it, with the current value.
+ *
+ * <p>Thread: "regions".
+ */
+final class ReasonText {
+    private final Scheduling state;
+
+    ReasonText(Scheduling state) {
+        this.state = state;
+    }
+
+    /** Like {@link #of}, for a store that was rejected as a source. */
+    String ofSource(Reason reason, String component, long storeId) {
+        return reason == Reason.STORE_REJECT_LEADER
+                ? "grant-leader-scheduler is set on this store"
+                : of(reason, component, storeId);
+    }
+
+    /**
+     * Returns the description of a reason.
+     *
+     * @param component the checker or scheduler that reported the reason, or an empty string
+     * @param storeId the rejected store, or 0
+     */
+    String of(Reason reason, String component, long storeId) {
+        return switch (reason) {
+            case STORE_ALREADY_HAS_PEER -> "the store already has a peer of the region";
+            case STORE_NOT_MATCH_RULE -> "the store's labels do not match the placement rule";
+            case STORE_NOT_MATCH_ISOLATION -> "the move would reduce the isolation of replicas";
+            case STORE_SCORE_DISALLOWED -> "a move would not improve the balance of store scores";
+            case STORE_LOW_SPACE -> "disk usage is above " + setting(Setting.LOW_SPACE_RATIO);
+            case STORE_REJECT_LEADER -> leaderRejection(storeId);
+            case STORE_NOT_EXISTED -> "the store does not exist";
+            case STORE_REMOVED -> "the store has been removed (Tombstone)";
+            case STORE_REMOVING -> "the store is being removed (Offline)";
+            case STORE_DOWN -> "no store heartbeat within " + setting(Setting.MAX_STORE_DOWN_TIME);
+            case STORE_DISCONNECTED ->
+                    "no store heartbeat within " + Store.DISCONNECTED_MILLIS / 1_000 + " seconds";
+            case STORE_BUSY -> "the store reports is_busy in its heartbeat";
+            case STORE_ADD_PEER_THROTTLED ->
+                    storeLimit("add-peer", StoreLimits.Change.ADD_PEER, storeId);
+            case STORE_REMOVE_PEER_THROTTLED ->
+                    storeLimit("remove-peer", StoreLimits.Change.REMOVE_PEER, storeId);
+            case STORE_SNAPSHOT_THROTTLED -> setting(Setting.MAX_SNAPSHOT_COUNT) + " exceeded";
+            case STORE_PENDING_PEER_THROTTLED ->
+                    setting(Setting.MAX_PENDING_PEER_COUNT) + " exceeded";
+            case REGION_HOT -> "the region is hot";
+            case REGION_UNHEALTHY -> "the region has a down or pending peer";
+            case REGION_EMPTY -> "the region is empty";
+            case REGION_NOT_REPLICATED -> "the region's replicas do not match " + replicaPolicy();
+            case REGION_NOT_MATCH_RULE -> "the region does not match its placement rules";
+            case REGION_NO_LEADER -> "the region has no leader";
+            case REGION_AFFINITY -> "the region is pinned by its affinity group";
+            case REGION_LABEL_REJECT -> "the region has the label schedule=deny";
+            case REGION_SEND_SNAPSHOT_THROTTLED ->
+                    "the leader's store has reached its limit for sending snapshots";
+            case REGION_HAS_OPERATOR -> "the region already has a running operator";
+            case REGION_NO_TARGET_STORE -> "no store can receive the peer";
+            case NO_TARGET_REGION -> "no adjacent region is eligible for a merge";
+            case REGION_AT_RISK -> "the change would cost the region its quorum or a replica";
+            case REGION_FITS -> "the region's replicas satisfy " + replicaPolicy();
+            case REGION_RECENTLY_MERGED -> "the region's followers may still be applying a merge";
+            case REGION_RECENTLY_SPLIT ->
+                    "the region was split within " + setting(Setting.SPLIT_MERGE_INTERVAL);
+            case REGION_NOT_SPLIT -> "the store did not perform a requested split; will retry";
+            case REGION_TOO_LARGE -> mergeLimits();
+            case REGION_TOO_LARGE_AFTER_MERGE -> "the merged region would be split again at once";
+            case REGION_BORDER -> "a rule, label or table boundary separates the two regions";
+            case RECENTLY_STARTED ->
+                    "the PD leader was elected within " + setting(Setting.SPLIT_MERGE_INTERVAL);
+            case CHECKER_PAUSED -> "the checker is paused";
+            case SCHEDULING_HALTED ->
+                    state.cluster().recovering()
+                            ? "scheduling is halted during unsafe recovery"
+                            : "scheduling is halted by " + setting(Setting.HALT_SCHEDULING);
+            case NOT_PREPARED -> "too few regions have sent a heartbeat to the new PD leader";
+            case STORE_LIMIT_EXCEEDED -> "the operator would exceed a store limit";
+            case SCHEDULE_LIMIT_REACHED -> scheduleLimit(component) + " reached";
+            case CREATE_OPERATOR_FAILED -> "no valid operator could be built for the change";
+        };
+    }
+
+    /** Formats a setting as its name and its value, such as {@code max-replicas (3)}. */
+    private String setting(Setting setting) {
+        String name = setting.path().substring(setting.path().lastIndexOf('.') + 1);
+        return name
+                + " ("
+                + SettingForm.toJson(setting, state.cluster().settings().get(setting))
+                + ")";
+    }
+
+    private String scheduleLimit(String checker) {
+        return switch (checker) {
+            case "rule-checker", "replica-checker" -> setting(Setting.REPLICA_SCHEDULE_LIMIT);
+            case "merge-checker" -> setting(Setting.MERGE_SCHEDULE_LIMIT);
+            case "affinity-checker" -> setting(Setting.AFFINITY_SCHEDULE_LIMIT);
+            default -> "schedule limit";
+        };
+    }
+
+    private String storeLimit(String name, StoreLimits.Change change, long storeId) {
+        double rate = state.cluster().limits().rate(storeId, change);
+        return "%s store limit (%s per minute) reached"
+                .formatted(name, BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString());
+    }
+
+    private String replicaPolicy() {
+        return state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                ? "the placement rules"
+                : setting(Setting.MAX_REPLICAS);
+    }
+
+    private String mergeLimits() {
+        Settings settings = state.cluster().settings();
+        return "the region exceeds max-merge-region-size (%d MiB) or max-merge-region-keys (%d)"
+                .formatted(
+                        settings.count(Setting.MAX_MERGE_REGION_SIZE),
+                        RegionSizes.mergedKeys(settings));
+    }
+
+    /** Names the scheduler or label property that keeps leaders off a store. */
+    private String leaderRejection(long storeId) {
+        for (String name : state.schedulers().names()) {
+            for (Scheduler.Eviction eviction : state.schedulers().get(name).evictions()) {
+                if (eviction.storeId() == storeId) {
+                    return "%s has flagged this store (%s)".formatted(name, eviction.cause());
+                }
+            }
+        }
+        Store store = state.cluster().stores().get(storeId);
+        if (store != null && store.leaderInPaused()) {
+            return "evict-leader-scheduler is set on this store";
+        }
+        return store != null && StoreFilter.rejectsLeaders(state.cluster(), store)
+                ? "a label of this store has the reject-leader label property"
+                : "the store does not accept leaders";
+    }
+}

@@ -1,0 +1,52 @@
+package org.pdtoolkit.cluster.rule;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.RegionLabels;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+
+/**
+ * Reads and changes region label rules. Each change is atomic.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class LabelRequests {
+    private final PdScheduling cluster;
+
+    public LabelRequests(PdScheduling cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns an immutable snapshot of all label rules. It may include labels that have expired.
+     */
+    public CompletableFuture<RegionLabels> labels() {
+        return cluster.ask(state -> state.cluster().labels());
+    }
+
+    /**
+     * Deletes some rules and sets others. Unknown ids are ignored, and a rule in both lists is set.
+     */
+    public CompletableFuture<Void> patch(List<String> deleted, List<LabelRule> set) {
+        return cluster.change(
+                state ->
+                        LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
+                                .answer(null));
+    }
+
+    /** Deletes a rule; fails if it does not exist. */
+    public CompletableFuture<Void> delete(String id) {
+        return cluster.change(
+                state -> {
+                    if (!LabelRecords.exists(state.cluster(), id)) {
+                        throw new Refusal(RequestErrors.LABEL_RULE_UNKNOWN, id);
+                    }
+                    return new Change.Writes().delete(KeyPath.REGION_LABELS + id).answer(null);
+                });
+    }
+}
