@@ -14,11 +14,11 @@ import org.pdtoolkit.wire.pdpb.SplitRegion;
 import org.pdtoolkit.wire.pdpb.SwitchWitness;
 import org.pdtoolkit.wire.pdpb.TransferLeader;
 
-/** Commands in the form in which stores take them. */
+/** Converts operator commands to the region heartbeat responses that stores execute. */
 public final class CommandMessages {
     private CommandMessages() {}
 
-    /** The message without its header, for the leader of the region. */
+    /** Returns the response for the region's leader. The caller sets the header. */
     public static RegionHeartbeatResponse.Builder message(Command command) {
         Region region = command.region();
         RegionHeartbeatResponse.Builder message =

@@ -9,8 +9,8 @@ import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 
 /**
- * Logs when a scheduler starts or stops evicting leaders from a store on its own judgement. A new
- * leader logs the evictions that it takes over.
+ * Logs when a scheduler automatically starts or stops evicting leaders from a store. A new PD
+ * leader logs the evictions that it inherits.
  *
  * <p>Thread: "regions".
  */

@@ -15,19 +15,22 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Runs requests that take scheduling more than one step, such as splits and scatters. Each gets a
- * step every 100 ms until it is done, its time is up, or this member stops leading.
+ * Runs requests that need several scheduling steps, such as splits and scatters. Each request is
+ * stepped every 100 ms until it completes or times out, or this member loses leadership.
  *
  * <p>Thread: any; never blocks.
  */
 public final class LongRequests {
-    /** Keys and regions of all running requests. A larger request runs only alone. */
+    /**
+     * Limit on the keys and regions of all running requests. A larger request is admitted only if
+     * no other request is running.
+     */
     static final int ITEMS_MAX = 262_144;
 
-    /** A request counts as at least this many items, which allows 4,096 at a time. */
+    /** The minimum weight of a request, which limits concurrent requests to 4,096. */
     static final int ITEMS_MIN = 64;
 
-    /** After this time a request ends with what it has achieved. */
+    /** After this timeout a request completes with its partial result. */
     static final long TIMEOUT_MILLIS = 600_000;
 
     private static final int PAUSE_MILLIS = 100;
@@ -42,11 +45,11 @@ public final class LongRequests {
     }
 
     /**
-     * Fails with a {@link Refusal} if too many requests are running.
+     * Runs a request. The future fails with a {@link Refusal} if too many requests are running.
      *
-     * @param size number of keys or regions that the request holds
-     * @param begin creates the request, on "regions"
-     * @param work performs one step there; returns true when the request is done
+     * @param size the number of keys or regions in the request
+     * @param begin creates the request; runs on the "regions" thread
+     * @param work performs one step on the same thread; returns true when the request is done
      */
     public <R> CompletableFuture<R> run(
             int size, Function<Scheduling, R> begin, Predicate<R> work) {
@@ -85,7 +88,8 @@ public final class LongRequests {
                 request = begin.apply(state);
             } else if (state != term) {
                 throw new PlacementException(
-                        PlacementError.NOT_LEADER_ANYMORE, "another term has begun");
+                        PlacementError.NOT_LEADER_ANYMORE,
+                        "the PD leader changed while the request was running");
             }
             return work.test(request) || state.cluster().now() >= deadline;
         }
@@ -101,7 +105,8 @@ public final class LongRequests {
                 } catch (RejectedExecutionException stopping) {
                     result.completeExceptionally(
                             new PlacementException(
-                                    PlacementError.NOT_LEADER_ANYMORE, "the node stops"));
+                                    PlacementError.NOT_LEADER_ANYMORE,
+                                    "the node is shutting down"));
                 }
             }
         }

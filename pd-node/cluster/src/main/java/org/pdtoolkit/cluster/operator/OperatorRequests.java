@@ -256,12 +256,18 @@ public final class OperatorRequests {
         return new Refusal(RequestErrors.NO_PEER, what, Long.toUnsignedString(storeId));
     }
 
-    /** The first region and the last one both have an empty key, but are no neighbours. */
+    /**
+     * Returns whether {@code next} starts where {@code before} ends. The first and the last region
+     * share the empty key but are not adjacent.
+     */
     private static boolean follows(Region next, Region before) {
         return !next.startKey().isEmpty() && next.startKey().equals(before.endKey());
     }
 
-    /** TiKV refuses the whole split otherwise, and the operator would only time out. */
+    /**
+     * Rejects keys for which TiKV would refuse the whole split, because the operator would then
+     * only time out.
+     */
     private static void checkSplitKeys(Region region, List<Bytes> keys) {
         if (keys.stream().allMatch(region.startKey()::equals)) {
             throw new Refusal(

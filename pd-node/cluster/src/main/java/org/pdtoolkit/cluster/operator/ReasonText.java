@@ -1,7 +1,6 @@
 package org.pdtoolkit.cluster.operator;
 
 import java.math.BigDecimal;
-import org.pdtoolkit.cluster.record.SettingForm;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -11,6 +10,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * Describes a {@link Reason} for users. A description names the setting or scheduler that causes
@@ -99,10 +99,9 @@ final class ReasonText {
     /** Formats a setting as its name and its value, such as {@code max-replicas (3)}. */
     private String setting(Setting setting) {
         String name = setting.path().substring(setting.path().lastIndexOf('.') + 1);
-        return name
-                + " ("
-                + SettingForm.toJson(setting, state.cluster().settings().get(setting))
-                + ")";
+        Object value = state.cluster().settings().get(setting);
+        boolean duration = setting.kind() == Setting.Kind.DURATION;
+        return name + " (" + (duration ? GoDuration.formatMillis((Long) value) : value) + ")";
     }
 
     private String scheduleLimit(String checker) {

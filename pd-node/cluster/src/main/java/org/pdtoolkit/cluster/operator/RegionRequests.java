@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.scheduler.ScatterRequest;
 import org.pdtoolkit.schedule.scheduler.SplitRequest;
 
 /**
- * Scatters and splits regions, and starts operators, as people ask for it.
+ * Runs client requests to scatter, split and re-check regions and to start operators.
  *
  * <p>Thread: any; never blocks.
  */
@@ -72,9 +72,9 @@ public final class RegionRequests {
     }
 
     /**
-     * Scatters single regions.
+     * Scatters the given regions.
      *
-     * @param retries how often, after the first time
+     * @param retries the number of retries after the first attempt
      * @param skipStoreLimit whether the stores' remove-peer limits are ignored
      */
     public CompletableFuture<ScatterRequest> scatter(
@@ -93,14 +93,16 @@ public final class RegionRequests {
                 .thenApply(RegionRequests::logFailures);
     }
 
-    /** Responses name the regions that failed at most, so the reason goes to the log. */
+    /**
+     * Logs why regions could not be scattered, because the response does not include the reason.
+     */
     private static ScatterRequest logFailures(ScatterRequest done) {
         Map<Long, String> failures = done.failures();
         if (!failures.isEmpty()) {
             LOG.warn(
-                    "scatter failed for {} of {} regions, the first because: {} (regions with data"
-                            + " count against the remove-peer store limit unless the request sets"
-                            + " skip_store_limit)",
+                    "failed to scatter {} of {} regions; first error: {} (non-empty"
+                            + " regions count against the remove-peer store limit unless the"
+                            + " request sets skip_store_limit)",
                     failures.size(),
                     failures.size() + done.processed(),
                     failures.values().iterator().next());
@@ -108,7 +110,7 @@ public final class RegionRequests {
         return done;
     }
 
-    /** Splits regions at keys and waits for the new ones. */
+    /** Splits regions at the given keys and waits for the new regions. */
     public CompletableFuture<SplitRequest> split(Collection<Bytes> keys, int retries) {
         return requests.run(
                 keys.size(),
@@ -122,7 +124,10 @@ public final class RegionRequests {
                 SplitRequest::work);
     }
 
-    /** An operator that waits until there are ids for new peers: the first one has to. */
+    /**
+     * Retries starting an operator while no ids for new peers are available. The first operator
+     * always has to wait for them.
+     */
     private static final class Start {
         private final Scheduling state;
         private final OperatorRequests.Request request;
@@ -146,7 +151,7 @@ public final class RegionRequests {
         }
     }
 
-    /** Starts an operator, or fails with the reason why there is none. */
+    /** Starts an operator. The future fails with the reason if the operator is rejected. */
     public CompletableFuture<Void> operator(OperatorRequests.Request request) {
         return requests.run(1, state -> new Start(state, request), Start::done)
                 .thenApply(start -> null);

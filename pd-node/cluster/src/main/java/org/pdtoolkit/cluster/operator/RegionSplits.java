@@ -34,10 +34,13 @@ import org.pdtoolkit.wire.pdpb.SplitReason;
 public final class RegionSplits {
     private static final StoreVersion BATCH_SPLIT = StoreVersion.parse("2.1.0-rc.1");
 
-    /** New regions in one call. BR and Lightning split at a few thousand keys at a time. */
+    /**
+     * Maximum number of new regions per call. BR and Lightning split at a few thousand keys at a
+     * time.
+     */
     private static final int SPLITS_MAX = 1 << 16;
 
-    /** Ids for the new regions and their peers together. */
+    /** Maximum number of region and peer ids per call. */
     private static final int IDS_MAX = 1 << 19;
 
     private final PdScheduling cluster;
@@ -90,7 +93,10 @@ public final class RegionSplits {
         return true;
     }
 
-    /** One id for each new region, followed by those of its peers. */
+    /**
+     * Validates the split and allocates one id for each new region, followed by the ids of its
+     * peers.
+     */
     private CompletableFuture<List<SplitID>> newIds(Region region, SplitReason reason, int count) {
         int each = 1 + region.getPeersCount();
         long all = Integer.toUnsignedLong(count) * each;
@@ -144,7 +150,7 @@ public final class RegionSplits {
             throw new Refusal(ClusterErrors.SPLIT_PAUSED);
         }
         if (reason != SplitReason.ADMIN && state.cluster().affinity().keepsWhole(known)) {
-            // Otherwise the store asks again at each of its split checks.
+            // Without this, the store would request the split again at every split check.
             state.operators().disableAutoSplit(known);
             throw new Refusal(ClusterErrors.SPLIT_OF_GROUP);
         }
@@ -163,8 +169,8 @@ public final class RegionSplits {
     }
 
     /**
-     * The parts are not merged again for a while, and looked at soon. Those of a region under load
-     * are spread.
+     * Blocks merges of the resulting regions for a while and queues them for the checkers. After a
+     * load-based split, the new regions are also scattered.
      */
     private CompletableFuture<List<SplitID>> recordSplit(
             Region region, SplitReason reason, List<SplitID> split) {

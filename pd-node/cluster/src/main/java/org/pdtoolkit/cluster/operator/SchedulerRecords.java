@@ -24,10 +24,13 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Lets the schedulers follow the stored list of them and what each of them keeps for itself. */
+/** Loads and writes the persisted scheduler list and each scheduler's configuration. */
 public final class SchedulerRecords implements RecordReader {
 
-    /** Of one scheduler's record after a request. Every change rewrites the whole record. */
+    /**
+     * Size limit for a scheduler's configuration after a request. Every change rewrites the whole
+     * record.
+     */
     static final int RECORD_BYTES_MAX = 1 << 20;
 
     private final EvictionLog evictions = new EvictionLog();
@@ -45,7 +48,10 @@ public final class SchedulerRecords implements RecordReader {
         }
     }
 
-    /** A scheduler whose record is invalid runs as its arguments say until it is configured. */
+    /**
+     * Applies the persisted records. A scheduler with an invalid record runs with its creation
+     * arguments until it is configured again.
+     */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Failures failures = into.cluster().failures();
@@ -94,7 +100,7 @@ public final class SchedulerRecords implements RecordReader {
         return (Map<String, Object>) config;
     }
 
-    /** What has to be written for changed schedulers. */
+    /** Returns the writes that persist a change of the scheduler list and configurations. */
     public static Change.Writes writes(Schedulers.Changes changes, Records records) {
         changes.configs().forEach(SchedulerRecords::checkSize);
         ConfigDocument config = ConfigDocument.of(records);
@@ -116,7 +122,7 @@ public final class SchedulerRecords implements RecordReader {
         }
     }
 
-    /** Adds what schedulers want to keep; what is empty is deleted. */
+    /** Adds the writes for the given configurations. An empty configuration deletes its record. */
     public static Change.Writes writes(
             Map<String, Map<String, Object>> configs, Change.Writes writes) {
         configs.forEach(

@@ -21,22 +21,28 @@ import org.pdtoolkit.wire.metapb.Buckets;
  * <p>Thread: any; never blocks.
  */
 public final class BucketReports {
-    /** Reports queued for the regions thread. More are dropped; stores repeat them every 10 s. */
+    /**
+     * Maximum number of reports queued for the "regions" thread. Further reports are dropped;
+     * stores resend every 10 s.
+     */
     static final int WAITING_MAX = 16_384;
 
-    /** Boundaries in one report. A region of 10 GiB has about 200 with TiKV's defaults. */
+    /**
+     * Maximum number of boundaries in one report. A 10 GiB region has about 200 with TiKV's
+     * defaults.
+     */
     static final int KEYS_MAX = 16_384;
 
     private final PdScheduling cluster;
     private final Listener listener;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** Hears of each report that has buckets. Thread: "regions". */
+    /** Receives a callback for each valid report. Thread: "regions". */
     public interface Listener {
         /**
-         * @param storeId leader of the region; 0: not known
-         * @param taken else there is no such region
-         * @param periodMillis for which the report counts
+         * @param storeId the store of the region's leader, or 0 if unknown
+         * @param taken false if the region does not exist
+         * @param periodMillis the period that the report covers
          */
         void reported(long storeId, boolean taken, long periodMillis);
     }
@@ -46,7 +52,10 @@ public final class BucketReports {
         this.listener = listener;
     }
 
-    /** Ignores a report that is older than the cached buckets, or whose keys are not ascending. */
+    /**
+     * Processes a report. Ignores it if it is older than the cached buckets or its keys are not
+     * ascending.
+     */
     public void heard(Buckets buckets) {
         if (buckets.getKeysCount() < 2 || buckets.getKeysCount() > KEYS_MAX) {
             return;
@@ -60,7 +69,7 @@ public final class BucketReports {
             return;
         }
         List<Load> loads = loads(buckets);
-        // The next report makes up for one that fails.
+        // A failure is ignored, because the next report replaces this one.
         var unused =
                 cluster.ask(state -> take(state, buckets, keys, loads))
                         .whenComplete((taken, failure) -> waiting.decrementAndGet());

@@ -35,10 +35,11 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Which regions were hot, for TiDB's table of them: the PD leader writes them down every ten
- * minutes, a line for each into a file for each day. Every member keeps what it wrote as leader.
+ * Stores the history of hot regions, which TiDB shows as a table. The PD leader appends one line
+ * per hot peer to a daily file, by default every ten minutes. The files are not replicated: each
+ * member has what it wrote as leader.
  *
- * <p>Source: {@code pkg/storage/hot_region_storage.go} of PD.
+ * <p>Source: PD's {@code pkg/storage/hot_region_storage.go}.
  *
  * <p>Thread: any; never blocks.
  */
@@ -51,15 +52,15 @@ public final class HotHistory {
     private final LongSupplier unixMillis;
     private final Executor disk;
 
-    /** Thread: that of {@link #tick}. */
+    /** The time of the last write. Accessed only by the thread that calls {@link #tick}. */
     private long writtenMillis;
 
-    /** What was hot at one moment. */
+    /** The hot peers at one point in time, and the current retention period. */
     private record Moment(List<HotRegionEntry> regions, long keptDays) {}
 
     /**
-     * @param folder may not be there yet
-     * @param disk reads and writes
+     * @param folder the directory of the files; created on the first write
+     * @param disk the executor for file I/O
      */
     public HotHistory(PdScheduling cluster, Path folder, LongSupplier unixMillis, Executor disk) {
         this.cluster = cluster;
@@ -69,7 +70,10 @@ public final class HotHistory {
         this.writtenMillis = unixMillis.getAsLong();
     }
 
-    /** Writes down what is hot if that is due; to be called every few seconds. */
+    /**
+     * Records the hot regions if {@code hot-regions-write-interval} has passed. Call this every few
+     * seconds.
+     */
     public void tick() {
         long now = unixMillis.getAsLong();
         long interval =
@@ -83,7 +87,9 @@ public final class HotHistory {
                         .thenCompose(moment -> onDisk(() -> write(moment, now)))
                         .exceptionally(
                                 failure -> {
-                                    LOG.debug("hot regions are not kept: {}", failure.toString());
+                                    LOG.debug(
+                                            "skipped recording the hot region history: {}",
+                                            failure.toString());
                                     return null;
                                 });
     }
@@ -130,7 +136,7 @@ public final class HotHistory {
                         StandardOpenOption.APPEND);
             }
         } catch (IOException e) {
-            LOG.warn("hot regions cannot be written to {}: {}", folder, e.toString());
+            LOG.warn("cannot write the hot region history to {}: {}", folder, e.toString());
         }
         return null;
     }
@@ -139,7 +145,7 @@ public final class HotHistory {
         return folder.resolve(day + SUFFIX);
     }
 
-    /** Of which there are files, rising. */
+    /** Returns the days that have a file, in ascending order. */
     private List<LocalDate> days() throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
@@ -154,9 +160,10 @@ public final class HotHistory {
     }
 
     /**
-     * What was hot in a time, as it was written down.
+     * Returns the matching entries in a time range.
      *
-     * @param from unix milliseconds, as is the next one; both belong to it
+     * @param from the inclusive start, in Unix milliseconds
+     * @param until the inclusive end, in Unix milliseconds
      */
     public CompletableFuture<List<HotRegionEntry>> find(
             long from, long until, Predicate<HotRegionEntry> wanted) {

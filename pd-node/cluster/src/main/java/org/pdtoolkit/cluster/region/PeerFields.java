@@ -7,7 +7,10 @@ import java.io.IOException;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.Peer;
 
-/** Reads and writes encoded {@link Peer}s, see {@link RegionReport}. */
+/**
+ * Decodes and encodes a {@link Peer} without generated protobuf objects. {@link RegionReport}
+ * explains why.
+ */
 final class PeerFields {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
 
@@ -23,7 +26,7 @@ final class PeerFields {
         witness = false;
     }
 
-    /** Reads up to the limit of {@code in}. */
+    /** Reads fields up to the current limit of {@code in}. */
     void read(CodedInputStream in) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
@@ -48,9 +51,9 @@ final class PeerFields {
     }
 
     /**
-     * The peer, if possible the object that is known.
+     * Returns the decoded peer, reusing the cached region's peer object if it is equal.
      *
-     * @param known null: nothing is known
+     * @param known the cached region, or null
      */
     org.pdtoolkit.schedule.region.Peer peer(Region known) {
         org.pdtoolkit.schedule.region.Peer peer = known == null ? null : known.peer(id);

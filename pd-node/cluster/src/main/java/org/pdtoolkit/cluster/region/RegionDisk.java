@@ -20,11 +20,11 @@ import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Keeps the regions' keys and peers on disk, so that a restarted member can tell clients where keys
- * are before the stores have reported. What it loses costs time and nothing else; so a slow or
- * broken disk holds up nobody. Changes that a full disk refuses are retried every second.
+ * Persists region metadata on the local disk, so that a restarted member can serve region lookups
+ * before the stores have sent heartbeats. The data is only a cache, so a slow or broken disk never
+ * blocks a caller. Writes that fail on a full disk are retried every second.
  *
- * <p>Thread: any; the disk is read and written on a thread of its own, "region-disk".
+ * <p>Thread: any; all I/O runs on the dedicated "region-disk" thread.
  */
 public final class RegionDisk {
     private static final Logger LOG = LogManager.getLogger(RegionDisk.class);
@@ -33,31 +33,37 @@ public final class RegionDisk {
     private static final int WRITTEN_AT_ONCE = 4_096;
     private static final int HEAP_CHECK_EVERY = 10_000;
 
-    /** Some 550 bytes live in the heap; the collector needs half as much again. */
+    /**
+     * Heap needed per region: about 550 live bytes, plus 50 % headroom for the garbage collector.
+     */
     private static final long REGION_BYTES = 850;
 
     private final RegionStore store;
     private final Thread thread = new Thread(this::run, "region-disk");
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
-    /** What is to be written, the last of each region; empty deletes. Guarded by this. */
+    /**
+     * The latest pending write per region id; an empty value deletes the region. Guarded by this.
+     */
     private Map<Long, Optional<Region>> waiting = new LinkedHashMap<>();
 
     /** Guarded by this. */
     private boolean stopping;
 
-    /** Read so far; of the thread, as is the next one. */
+    /**
+     * The number of regions loaded so far. This field and the next are confined to the I/O thread.
+     */
     private long loadedCount;
 
     private boolean heapWarned;
 
-    /** Changes taken from {@link #waiting} that are not written yet. Of the thread. */
+    /** Changes taken from {@link #waiting} that are not written yet. Confined to the I/O thread. */
     private Map<Long, Optional<Region>> unwritten = new LinkedHashMap<>();
 
-    /** Whether the last write found the disk full. Of the thread. */
+    /** Whether the last write failed on a full disk. Confined to the I/O thread. */
     private boolean full;
 
-    /** Gets the regions found on disk; set before the thread starts. */
+    /** Receives the loaded regions. Set before the I/O thread starts. */
     private Consumer<List<Region>> found = regions -> {};
 
     public RegionDisk(RegionStore store) {
@@ -65,22 +71,22 @@ public final class RegionDisk {
         thread.setDaemon(true);
     }
 
-    /** Done when everything on disk was handed in, or cannot be. */
+    /** Returns a future that completes when loading has finished or failed. */
     public CompletableFuture<Void> loaded() {
         return loaded;
     }
 
     /**
-     * Begins to read, then to write.
+     * Starts the I/O thread, which loads the stored regions and then writes changes.
      *
-     * @param regions gets those found on disk, a part at a time; some may overlap
+     * @param regions receives the loaded regions in batches; their key ranges may overlap
      */
     public void start(Consumer<List<Region>> regions) {
         found = regions;
         thread.start();
     }
 
-    /** Writes down what changed of a region's keys and peers. */
+    /** Queues the writes for a change of a region's metadata. Other changes are ignored. */
     public void follow(RegionChange change) {
         if (change.ofMetadata()) {
             change.displaced().forEach(this::delete);
@@ -100,7 +106,7 @@ public final class RegionDisk {
         }
     }
 
-    /** Writes what waits, and ends. Waits for a bounded time. */
+    /** Flushes the pending writes and stops the I/O thread, waiting at most {@code millis}. */
     public void stop(long millis) {
         synchronized (this) {
             stopping = true;
@@ -124,8 +130,8 @@ public final class RegionDisk {
             }
         } catch (StorageException e) {
             LOG.warn(
-                    "regions are not kept on disk any more: {}; after a restart the stores report"
-                            + " them anew",
+                    "stopped persisting regions after a storage error: {}; after a"
+                            + " restart, the region cache is rebuilt from heartbeats",
                     e.getMessage());
             synchronized (this) {
                 stopping = true;
@@ -161,17 +167,16 @@ public final class RegionDisk {
                 .ifPresent(
                         damage ->
                                 LOG.warn(
-                                        "some regions on disk were damaged: {}; the stores report"
-                                                + " them anew",
+                                        "skipped damaged data in the region files: {};"
+                                                + " the missing regions are restored from"
+                                                + " heartbeats",
                                         damage));
         if (result.regions() > 0) {
-            LOG.info("regions read from disk count={}", result.regions());
+            LOG.info("loaded regions from disk count={}", result.regions());
         }
     }
 
-    /**
-     * In the order of their keys: the index then finds most of its path in the processor's cache.
-     */
+    /** Delivers a batch in key order, which makes insertion into the index CPU-cache friendly. */
     private void handIn(List<Region> some) {
         some.sort(Comparator.comparing(Region::startKey));
         found.accept(List.copyOf(some));
@@ -183,8 +188,8 @@ public final class RegionDisk {
         if (!heapWarned && heapMibFor(count) > heapMib) {
             heapWarned = true;
             LOG.warn(
-                    "{} regions need a heap of {} MiB, and this node has {}; set"
-                            + " PD_NODE_JAVA_OPTS='-Xmx{}m -XX:+UseG1GC'",
+                    "heap is too small: {} regions need {} MiB, but the maximum is {}"
+                            + " MiB; set PD_NODE_JAVA_OPTS='-Xmx{}m -XX:+UseG1GC'",
                     count,
                     heapMibFor(count),
                     heapMib,
@@ -192,12 +197,17 @@ public final class RegionDisk {
         }
     }
 
-    /** With room for what reports leave behind, and for the rest of the node. */
+    /**
+     * Estimates the heap for a number of regions, including garbage from heartbeats and the rest of
+     * the node.
+     */
     static long heapMibFor(long regions) {
         return 256 + (regions * REGION_BYTES >> 20);
     }
 
-    /** Returns null for an invalid region, and deletes it unless a newer change waits. */
+    /**
+     * Returns null for an invalid region, and queues its deletion unless a newer write is pending.
+     */
     private Region decode(long id, Bytes value, RegionFields fields) {
         String problem;
         try {
@@ -219,7 +229,9 @@ public final class RegionDisk {
         return null;
     }
 
-    /** Lets changes gather. True when there is no next time. */
+    /**
+     * Waits for changes to accumulate. Returns true if the thread must stop after the next write.
+     */
     private synchronized boolean pause() throws InterruptedException {
         if (!stopping) {
             wait(PAUSE_MILLIS);
@@ -246,7 +258,9 @@ public final class RegionDisk {
                 writeBatch();
             }
             if (full) {
-                LOG.info("the disk has room again; all region metadata is written");
+                LOG.info(
+                        "disk space is available again; all pending region metadata has"
+                                + " been written");
             }
             full = false;
         } catch (StorageException.Full e) {
@@ -262,7 +276,10 @@ public final class RegionDisk {
         watchHeap(store.usage().regions());
     }
 
-    /** In batches, so that a retry on a full disk costs little however many changes wait. */
+    /**
+     * Writes one batch. Batching keeps a retry on a full disk cheap, however many changes are
+     * pending.
+     */
     private void writeBatch() {
         List<Write> writes = new ArrayList<>();
         for (Map.Entry<Long, Optional<Region>> change : unwritten.entrySet()) {

@@ -16,12 +16,15 @@ import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 
-/** Reads and writes encoded {@link Region}s, see {@link RegionReport}. */
+/**
+ * Decodes and encodes a {@link Region} without generated protobuf objects. {@link RegionReport}
+ * explains why.
+ */
 final class RegionFields {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** The bytes in which the keys are. */
+    /** The buffer that the key offsets refer to. */
     private byte[] message;
 
     private long id;
@@ -33,18 +36,18 @@ final class RegionFields {
     private long confVer;
     private int peerCount;
 
-    /** Fields that are none of the above, one after the other. */
+    /** All other fields, concatenated in their encoded form. */
     private Bytes rest = Bytes.EMPTY;
 
-    /** Collects {@link #rest}; null while there is none. */
+    /** Accumulates {@link #rest}; null until the first such field. */
     private ByteArrayOutputStream copied;
 
     private PeerFields[] peers = {new PeerFields(), new PeerFields(), new PeerFields()};
 
     /**
-     * Forgets everything.
+     * Resets the decoder.
      *
-     * @param source what the next region is in
+     * @param source the buffer that contains the next region
      */
     void clear(byte[] source) {
         message = source;
@@ -59,9 +62,9 @@ final class RegionFields {
     }
 
     /**
-     * The region in {@code encoded}, of which nothing else is known.
+     * Decodes a stored region, which has no leader or statistics.
      *
-     * @throws IOException if it is none
+     * @throws IOException if the bytes are not a valid region
      */
     org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
         clear(encoded.toArray());
@@ -70,7 +73,7 @@ final class RegionFields {
         return region(null).build();
     }
 
-    /** Reads up to the limit of {@code in}. */
+    /** Reads fields up to the current limit of {@code in}. */
     void read(CodedInputStream in) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
@@ -102,11 +105,14 @@ final class RegionFields {
         }
     }
 
-    /** Checks the fields that were only copied. Call after the last {@link #read}. */
+    /**
+     * Validates the fields that were copied without parsing. Call this after the last {@link
+     * #read}.
+     */
     void finish() throws InvalidProtocolBufferException {
         if (copied != null) {
             byte[] fields = copied.toByteArray();
-            // RegionMessages parses them for every client, and must not fail then.
+            // RegionMessages parses these fields for every response and must not fail there.
             Region.parseFrom(fields);
             rest = Bytes.wrap(fields);
         }
@@ -124,7 +130,7 @@ final class RegionFields {
         copied.write(message, from, in.getTotalBytesRead() - from);
     }
 
-    /** Refuses one more entry in a list of peers that has {@code size} already. */
+    /** Throws if a peer list of the given size is already at the limit. */
     static void checkRoomForPeer(int size) throws InvalidProtocolBufferException {
         if (size >= RegionValidator.PEERS_MAX) {
             throw new InvalidProtocolBufferException(
@@ -164,9 +170,9 @@ final class RegionFields {
     }
 
     /**
-     * The region, with nothing but these fields.
+     * Returns a builder with the decoded metadata.
      *
-     * @param known what is known of it, to take over what is equal; null for nothing
+     * @param known the cached region, whose equal keys and peers are reused; may be null
      */
     org.pdtoolkit.schedule.region.Region.Builder region(
             org.pdtoolkit.schedule.region.Region known) {
@@ -189,7 +195,7 @@ final class RegionFields {
         if (until - from != known.size()) {
             return false;
         }
-        // From the end: keys of neighbours begin alike.
+        // Compare from the end, because neighbouring keys share a prefix.
         for (int i = until - from - 1; i >= 0; i--) {
             if (message[from + i] != known.at(i)) {
                 return false;
@@ -215,7 +221,9 @@ final class RegionFields {
         return List.of(all);
     }
 
-    /** The region as it is stored: keys, epoch and peers, and what else came with them. */
+    /**
+     * Encodes a region for storage: its id, keys, epoch and peers, and the fields that were copied.
+     */
     static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
         Epoch epoch = region.epoch();
         int epochSize =
@@ -247,12 +255,12 @@ final class RegionFields {
             }
             out.writeRawBytes(region.rest().toArray());
         } catch (IOException e) {
-            throw new IllegalStateException("the size was counted wrongly", e);
+            throw new IllegalStateException("the encoded region does not fit its computed size", e);
         }
         return encoded;
     }
 
-    /** What is 0 or empty is left out. */
+    /** Returns the encoded size of a varint field. Zero values are omitted. */
     static int size(int field, long value) {
         return value == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, value);
     }
@@ -261,7 +269,7 @@ final class RegionFields {
         return key.isEmpty() ? 0 : partSize(key.size());
     }
 
-    /** Of a part with its length before it, and a tag of one byte. */
+    /** Returns the encoded size of a length-delimited field with a one-byte tag. */
     private static int partSize(int size) {
         return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
     }

@@ -10,8 +10,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * The last changes of regions, numbered. Leader and followers number them alike, so that a follower
- * can go on with the next leader where it was with the one before.
+ * A bounded buffer of recent region changes with consecutive indexes. The leader and the followers
+ * use the same indexes, so a follower can resume its sync after a leader change.
  *
  * <p>Source: PD's {@code pkg/syncer/history_buffer.go}.
  *
@@ -47,7 +47,7 @@ public final class RegionHistory {
                                         next(), state.cluster().regions().snapshot(), false));
     }
 
-    /** Number of the next change. */
+    /** Returns the index of the next change. */
     public synchronized long next() {
         return next;
     }
@@ -60,13 +60,16 @@ public final class RegionHistory {
         next++;
     }
 
-    /** Goes on with another number; what was before is forgotten. */
+    /** Discards all changes and continues at the given index. */
     public synchronized void restart(long from) {
         changes.clear();
         next = from;
     }
 
-    /** Changes from {@code from} on; null when not all of them are kept. */
+    /**
+     * Returns up to {@code limit} changes starting at index {@code from}, or null if that index is
+     * outside the buffer.
+     */
     public synchronized List<Region> since(long from, int limit) {
         long first = next - changes.size();
         if (from < first || from > next) {

@@ -21,8 +21,8 @@ import org.pdtoolkit.wire.pdpb.RegionResponse;
 import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
- * Regions between the form in which they are kept and protobuf. Where many come at once, {@link
- * RegionReport} and {@link RegionFields} read them without its objects.
+ * Converts regions between the in-memory model and protobuf messages. High-volume paths use {@link
+ * RegionReport} and {@link RegionFields} instead, which create no protobuf objects.
  */
 public final class RegionMessages {
     private static final PeerRole[] ROLES = PeerRole.values();
@@ -45,13 +45,14 @@ public final class RegionMessages {
             try {
                 message.mergeFrom(region.rest().toArray());
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("fields that could be read before", e);
+                throw new IllegalStateException(
+                        "cannot parse region fields that were validated earlier", e);
             }
         }
         return message.build();
     }
 
-    /** What a {@link Region} has no field of its own for. */
+    /** Returns the encoded fields that {@link Region} does not model. */
     private static Bytes rest(org.pdtoolkit.wire.metapb.Region message) {
         return bytes(
                 message.toBuilder()
@@ -80,7 +81,10 @@ public final class RegionMessages {
                 .build();
     }
 
-    /** The region with its leader, which is empty when unknown, and its troubled peers. */
+    /**
+     * Returns the region with its leader and its down and pending peers. An unknown leader is an
+     * empty peer.
+     */
     public static org.pdtoolkit.wire.pdpb.Region full(Region region) {
         return org.pdtoolkit.wire.pdpb.Region.newBuilder()
                 .setRegion(region(region))
@@ -93,7 +97,7 @@ public final class RegionMessages {
                 .build();
     }
 
-    /** The same for {@code QueryRegion}, where a leader that is unknown is left out. */
+    /** Like {@link #full}, for {@code QueryRegion}, which omits an unknown leader. */
     public static RegionResponse response(Region region, boolean withBuckets) {
         RegionResponse.Builder response =
                 RegionResponse.newBuilder()
@@ -137,7 +141,7 @@ public final class RegionMessages {
         return region.pendingPeers().stream().map(RegionMessages::peer).toList();
     }
 
-    /** No copy: neither side ever changes the bytes. */
+    /** Wraps the bytes without copying, which is safe because both types are immutable. */
     public static ByteString bytes(Bytes key) {
         return key.isEmpty()
                 ? ByteString.EMPTY
@@ -158,7 +162,7 @@ public final class RegionMessages {
         return keys.stream().map(RegionMessages::bytes).toList();
     }
 
-    /** A region as it is stored: nothing is known of its leader and load. */
+    /** Converts region metadata. The result has no leader and no statistics. */
     public static Region region(org.pdtoolkit.wire.metapb.Region message) {
         return Region.builder(message.getId())
                 .span(new KeySpan(bytes(message.getStartKey()), bytes(message.getEndKey())))
@@ -180,7 +184,7 @@ public final class RegionMessages {
                 message.getIsWitness());
     }
 
-    /** A role that newer versions may have counts as that of a voter. */
+    /** Converts a role number. Unknown roles from newer versions are treated as voters. */
     static PeerRole role(int number) {
         return number >= 0 && number < ROLES.length ? ROLES[number] : PeerRole.VOTER;
     }
@@ -189,7 +193,7 @@ public final class RegionMessages {
         return interval.getEndTimestamp() - interval.getStartTimestamp();
     }
 
-    /** Reads and writes together. */
+    /** Returns the total number of read and write queries. */
     public static long queries(QueryStats stats) {
         return reads(stats) + writes(stats);
     }

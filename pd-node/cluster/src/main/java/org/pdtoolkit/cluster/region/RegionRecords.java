@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionValidator;
 
 /**
- * Takes in the region that the bootstrap has stored: the only one among the records. It counts
- * where nothing else is known.
+ * Loads the first region, which the bootstrap stored and which is the only region in the replicated
+ * records. It is added only if the cache has no region with its id or in its range.
  */
 public final class RegionRecords implements RecordReader {
 
@@ -58,7 +58,7 @@ public final class RegionRecords implements RecordReader {
             return region;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(
-                    "a region's record is damaged: " + e.getMessage(), e);
+                    "cannot parse the region record: " + e.getMessage(), e);
         }
     }
 }

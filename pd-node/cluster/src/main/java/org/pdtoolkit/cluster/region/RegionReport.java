@@ -20,17 +20,17 @@ import org.pdtoolkit.wire.pdpb.TimeInterval;
 import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
 
 /**
- * Reads region heartbeats, one after the other, from the bytes that came.
+ * A reusable decoder for region heartbeats.
  *
- * <p>A million regions report every minute, most of them nothing new. The generated classes make
- * some fifteen objects of each report, and are so much code that a young JVM is busier with
- * compiling it than with the regions. Here the fields go into one object that is used again, and
- * what a report has in common with the known region is taken from there.
+ * <p>A million regions each send a heartbeat per minute, mostly without changes. The generated
+ * protobuf classes allocate about fifteen objects per heartbeat, and a freshly started JVM spends
+ * more time compiling their code than processing regions. This class decodes into reused fields and
+ * shares unchanged keys and peers with the cached region.
  *
- * <p>Thread: one at a time.
+ * <p>Thread: not thread-safe.
  */
 public final class RegionReport {
-    /** Above this, a counter of bytes or keys is a mistake of the store. */
+    /** A byte or key counter above this value is treated as a store bug and ignored. */
     private static final long IMPOSSIBLE_FLOW = 1L << 50;
 
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
@@ -61,10 +61,11 @@ public final class RegionReport {
     private long intervalEnd;
 
     /**
-     * Takes in the next report.
+     * Decodes the next heartbeat.
      *
-     * @param report an encoded {@link RegionHeartbeatRequest}; must not change any more
-     * @throws InvalidProtocolBufferException if it is none
+     * @param report an encoded {@link RegionHeartbeatRequest}, which the caller must not modify
+     *     afterwards
+     * @throws InvalidProtocolBufferException if the bytes are malformed
      */
     public void read(byte[] report) throws InvalidProtocolBufferException {
         clear();
@@ -118,7 +119,7 @@ public final class RegionReport {
             case RegionHeartbeatRequest.APPROXIMATE_COLUMNAR_KV_SIZE_FIELD_NUMBER ->
                     columnarSize = value;
             default -> {
-                // A field of a newer version.
+                // Ignore fields of newer versions.
             }
         }
     }
@@ -191,7 +192,7 @@ public final class RegionReport {
                         QueryStats.ROLLBACK_FIELD_NUMBER ->
                         writes += count;
                 default -> {
-                    // Garbage collection is no load of clients.
+                    // GC queries do not count as client load.
                 }
             }
         }
@@ -209,18 +210,18 @@ public final class RegionReport {
         return region.peerCount() > 0;
     }
 
-    /** The store that reports: it leads the region. */
+    /** Returns the store that sent the heartbeat, which is the store of the region's leader. */
     public long storeId() {
         return leader.storeId();
     }
 
-    /** Null when the store does not replicate between data centers. */
+    /** Returns the replication status, or null unless the store uses DR replication. */
     public RegionReplicationStatus replicationStatus() {
         return replicationStatus;
     }
 
     /**
-     * Parses the whole report, for error messages.
+     * Parses the whole heartbeat with the generated classes, for error messages.
      *
      * @throws InvalidProtocolBufferException if a field that {@link #read} skips is invalid
      */
@@ -229,9 +230,9 @@ public final class RegionReport {
     }
 
     /**
-     * The region as its leader reports it.
+     * Returns the region that the heartbeat describes.
      *
-     * @param known what is known of the region; null for nothing
+     * @param known the cached region, or null
      */
     public Region region(Region known) {
         Region.Builder reported =

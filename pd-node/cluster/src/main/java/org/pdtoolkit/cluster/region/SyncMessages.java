@@ -10,7 +10,10 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.pdpb.RegionStat;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 
-/** Regions on their way from the leader to followers: lists side by side. */
+/**
+ * Converts regions to and from {@code SyncRegions} responses, which hold regions, leaders,
+ * statistics and buckets in parallel lists.
+ */
 public final class SyncMessages {
     private SyncMessages() {}
 

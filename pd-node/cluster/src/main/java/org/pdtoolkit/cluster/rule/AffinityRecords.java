@@ -15,7 +15,10 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.AffinityGroup;
 import org.pdtoolkit.wire.JsonTree;
 
-/** Lets the groups of regions that lie together follow the stored ones. */
+/**
+ * Loads and writes affinity groups. A group's key ranges are stored separately, in a region label
+ * rule.
+ */
 public final class AffinityRecords implements RecordReader {
 
     static String path(String id) {
@@ -32,7 +35,10 @@ public final class AffinityRecords implements RecordReader {
         group(path, value);
     }
 
-    /** Without an unreadable group, its regions are scheduled like any others. */
+    /**
+     * Applies the changed records. If a group's record is invalid, its regions are scheduled as if
+     * they had no group.
+     */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         for (String path : changed) {
@@ -70,7 +76,9 @@ public final class AffinityRecords implements RecordReader {
         throw new IllegalArgumentException("invalid store id: expected an integer");
     }
 
-    /** As it is stored, and as the first fields of what is shown. */
+    /**
+     * Returns the stored form of a group. The HTTP API starts its response with the same fields.
+     */
     public static Map<String, Object> toJson(AffinityGroup group) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", group.id());
@@ -84,7 +92,7 @@ public final class AffinityRecords implements RecordReader {
         return json;
     }
 
-    /** What has to be written for groups that have found a place. */
+    /** Adds the writes that persist the given groups. */
     public static Change.Writes write(List<AffinityGroup> groups, Change.Writes writes) {
         groups.forEach(group -> writes.put(path(group.id()), JsonTree.encode(toJson(group))));
         return writes;

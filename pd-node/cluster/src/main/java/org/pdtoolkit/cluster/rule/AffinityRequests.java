@@ -95,7 +95,7 @@ public final class AffinityRequests {
     }
 
     /**
-     * @throws Refusal it cannot be the id of a group
+     * @throws Refusal if the string is not a valid group id
      */
     public static void checkId(String id) {
         if (!ID.matcher(id).matches()) {
@@ -157,7 +157,10 @@ public final class AffinityRequests {
         }
     }
 
-    /** Writes the label rules that hold the key ranges of groups; one without ranges is deleted. */
+    /**
+     * Writes the label rules that hold the groups' key ranges. The rule of a group without ranges
+     * is deleted.
+     */
     private static Change<Void> writeSpans(
             Cluster cluster, Map<String, List<KeySpan>> groups, Change.Writes writes) {
         List<String> deleted = new ArrayList<>();

@@ -14,10 +14,7 @@ import org.pdtoolkit.schedule.rule.LabelInput;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.wire.JsonTree;
 
-/**
- * Rules that label key ranges, as PD writes them in JSON. Values are in the form of {@link
- * JsonTree}.
- */
+/** The JSON codec for region label rules, in PD's format. Values are {@link JsonTree} values. */
 public final class LabelForm {
     private LabelForm() {}
 
@@ -50,8 +47,8 @@ public final class LabelForm {
     }
 
     /**
-     * Reads a rule as a client sends it and as it is stored, with what is wrong with the form of
-     * its key ranges.
+     * Parses a rule from a request or a stored record. Malformed key ranges do not throw; the error
+     * is kept in the result.
      *
      * @throws IllegalArgumentException if another field has the wrong type
      */
@@ -99,12 +96,15 @@ public final class LabelForm {
         return "";
     }
 
-    /** PD names the type of a value's type here, which is nearly always the same one. */
+    /**
+     * Reproduces PD's message, which prints the type of the value's {@code reflect.Type} instead of
+     * the value's type.
+     */
     private static String typeOfType(Object value) {
         return value == null ? "<nil>" : "*reflect.rtype";
     }
 
-    /** How Go names the type of what came as JSON. */
+    /** Returns the name of the Go type that a JSON value is decoded into. */
     private static String goType(Object value) {
         if (value == null) {
             return "<nil>";

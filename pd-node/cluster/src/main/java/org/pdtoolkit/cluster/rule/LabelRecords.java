@@ -26,7 +26,8 @@ public final class LabelRecords implements RecordReader {
     private final LongSupplier wallMillis;
 
     /**
-     * @param wallMillis unix time; the start of a TTL that has no {@code start_at}
+     * @param wallMillis Unix time in milliseconds, used as the start of a TTL that has no {@code
+     *     start_at}
      */
     public LabelRecords(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -65,7 +66,7 @@ public final class LabelRecords implements RecordReader {
     }
 
     /**
-     * Adds the writes that delete some rules and set others; a rule that is in both is set.
+     * Adds the writes that delete some rules and set others. A rule in both collections is set.
      *
      * @throws RuleRefused if a limit would be exceeded
      */

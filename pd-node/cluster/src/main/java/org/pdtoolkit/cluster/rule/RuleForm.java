@@ -17,8 +17,8 @@ import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Placement rules and their groups as PD writes them in JSON, on disk and to clients. Values are in
- * the form of {@link JsonTree}; what is empty is left out.
+ * The JSON codec for placement rules and rule groups, in the format that PD stores and returns to
+ * clients. Values are {@link JsonTree} values; empty optional fields are omitted.
  */
 public final class RuleForm {
     private RuleForm() {}
@@ -81,7 +81,7 @@ public final class RuleForm {
     }
 
     /**
-     * Reads a rule as a client sends it and as it is stored.
+     * Parses a rule from a request or a stored record.
      *
      * @throws IllegalArgumentException if a field has the wrong type
      */
@@ -113,7 +113,7 @@ public final class RuleForm {
         return new RuleGroup(string(json, "id"), integer(json, "index"), flag(json, "override"));
     }
 
-    /** Reads a number that does not affect placement, so that its type need not be right. */
+    /** Reads a number that does not affect placement. A value of the wrong type is read as 0. */
     private static long metadata(Map<?, ?> json, String name) {
         return json.get(name) instanceof Long number ? number : 0;
     }

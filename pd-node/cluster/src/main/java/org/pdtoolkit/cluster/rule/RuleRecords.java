@@ -25,11 +25,11 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Loads and writes placement rules and their groups, each time only those that change. As long as
- * no rule is stored, the default rule applies, which follows the replication settings.
+ * Loads and writes placement rules and rule groups incrementally. While no rule is stored, the
+ * default rule applies and is derived from the replication settings.
  *
- * <p>A record that cannot be read stops checkers and schedulers until it is overwritten or deleted:
- * by the remaining rules, the peers that it asks for would be removed.
+ * <p>An unreadable record stops checkers and schedulers until it is overwritten or deleted.
+ * Otherwise they would remove the peers that the missing rule requires.
  */
 public final class RuleRecords implements RecordReader {
 
@@ -58,9 +58,11 @@ public final class RuleRecords implements RecordReader {
         if (stored == 0 && paths.isEmpty()) {
             return;
         }
-        // A request validates its own change. What no request has seen is validated here.
+        // Requests validate their own changes. Validate the whole set only if it may not have come
+        // from a request.
         boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(KeyPath.RULES);
-        // In memory the default rule has followed the settings, but what is stored wins.
+        // The default rule in memory is derived from the settings; a stored default rule overrides
+        // it.
         paths.add(DEFAULT_RULE);
         Map<Rule.Key, Rule> rules = new TreeMap<>();
         Map<String, RuleGroup> groups = new HashMap<>();
@@ -90,10 +92,13 @@ public final class RuleRecords implements RecordReader {
         }
     }
 
-    /** Reports rules that are invalid together. Only the regions in that range are affected. */
+    /**
+     * Reports a rule set that is invalid as a whole. Only the regions in the invalid range are
+     * affected.
+     */
     private static void reportInvalidSet(Cluster cluster) {
         try {
-            // While a record is unreadable, it is the cause and has its own report.
+            // An unreadable record would make the set invalid, and is reported separately.
             if (!cluster.failures().blocksScheduling()) {
                 cluster.rules().validate();
             }
@@ -131,7 +136,10 @@ public final class RuleRecords implements RecordReader {
         return cluster.rules().change(rules, groups);
     }
 
-    /** Adds the writes for a set that {@link RuleChange#done} has made of the stored one. */
+    /**
+     * Adds the writes that turn the stored rules into {@code changed}, a result of {@link
+     * RuleChange#done}.
+     */
     public static void write(RuleSet changed, Records records, Change.Writes writes) {
         Set<Rule.Key> keys = new TreeSet<>(changed.editedRules());
         if (records.under(KeyPath.RULES).isEmpty()) {

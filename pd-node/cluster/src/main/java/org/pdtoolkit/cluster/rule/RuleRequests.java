@@ -1,5 +1,4 @@
 package org.pdtoolkit.cluster.rule;
-import org.pdtoolkit.cluster.record.ReplicationRows;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +6,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;

@@ -37,7 +37,7 @@ class HotHistoryTest {
             new ScriptedScheduling(new ConfigRecords(), new StoreRecords());
     private final AtomicLong now = new AtomicLong(START);
 
-    /** One thread: what is asked for later is done later. */
+    /** A single thread, so that a read sees all writes submitted before it. */
     private final ExecutorService disk = Executors.newSingleThreadExecutor();
 
     @TempDir Path folder;

@@ -30,7 +30,7 @@ class RegionDiskTest {
                 .build();
     }
 
-    /** Keeps regions in a map. */
+    /** An in-memory region store. */
     private static class Shelf implements RegionStore {
         final TreeMap<Long, Bytes> regions = new TreeMap<>();
         int written;
@@ -55,7 +55,7 @@ class RegionDiskTest {
 
         @Override
         public void sync() {
-            // nothing to force
+            // An in-memory store has nothing to sync.
         }
 
         @Override
@@ -138,7 +138,9 @@ class RegionDiskTest {
         assertEquals(List.of(1L), List.copyOf(shelf.regions.keySet()));
     }
 
-    /** Of scripts/lib.sh: 1,536 MiB, of which the JVM counts one survivor space out. */
+    /**
+     * The default heap in scripts/lib.sh is 1,536 MiB; the JVM reports it minus one survivor space.
+     */
     @Test
     void aMillionRegionsFitIntoTheDefaultHeapAndTwoMillionDoNot() {
         assertTrue(RegionDisk.heapMibFor(1_000_000) < 1_400);

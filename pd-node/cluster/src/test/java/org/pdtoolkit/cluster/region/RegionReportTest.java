@@ -24,7 +24,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TimeInterval;
 import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
 
-/** The same reports, read field by field and by the generated classes. */
+/** Compares the hand-written heartbeat decoder with the generated protobuf classes. */
 class RegionReportTest {
     private static final UnknownFieldSet NEWER =
             UnknownFieldSet.newBuilder()
@@ -40,7 +40,7 @@ class RegionReportTest {
     private final SplittableRandom chance = new SplittableRandom(1);
     private final RegionReport report = new RegionReport();
 
-    /** Any number of bits, 0 and the highest included. */
+    /** Returns a random number of random bit length, from 0 to 64 bits. */
     private long number() {
         int bits = chance.nextInt(66);
         return bits == 0 ? 0 : chance.nextLong() >>> Math.min(63, 65 - bits);
@@ -109,7 +109,7 @@ class RegionReportTest {
         return any.build();
     }
 
-    /** The slow way. */
+    /** Builds the expected region with the generated classes. */
     private static Region expected(RegionHeartbeatRequest message) {
         QueryStats queries = message.getQueryStats();
         long reads = queries.getGet() + queries.getScan() + queries.getCoprocessor();
@@ -209,7 +209,10 @@ class RegionReportTest {
         assertSame(known.leader(), next.leader());
     }
 
-    /** Where the generated classes refuse bytes, so does this; it never fails in another way. */
+    /**
+     * The decoder rejects the bytes that the generated classes reject, and throws no other
+     * exception.
+     */
     @Test
     void damagedReportsAreRefused() throws Exception {
         int refused = 0;

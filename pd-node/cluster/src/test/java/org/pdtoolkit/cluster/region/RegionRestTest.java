@@ -16,7 +16,10 @@ import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 
-/** Nothing that a store says of a region is lost on its way to disk, followers and clients. */
+/**
+ * Checks that region fields which this project does not model are preserved on disk and for
+ * followers and clients.
+ */
 class RegionRestTest {
     private static final Region REGION =
             Region.newBuilder()

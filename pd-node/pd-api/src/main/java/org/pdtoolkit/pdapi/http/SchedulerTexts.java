@@ -2,7 +2,7 @@ package org.pdtoolkit.pdapi.http;
 
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
 
-/** What PD answers when a request to the schedulers is refused. */
+/** Maps a rejected scheduler request to PD's error message and HTTP status. */
 public final class SchedulerTexts {
     private SchedulerTexts() {}
 
@@ -20,7 +20,10 @@ public final class SchedulerTexts {
         return name + refused.getMessage();
     }
 
-    /** Of the pages for one scheduler; that which makes schedulers always answers 400. */
+    /**
+     * Returns the status for endpoints of an existing scheduler. {@code POST /schedulers} always
+     * uses 400.
+     */
     static int status(SchedulerRefused refused) {
         return switch (refused.problem()) {
             case NOT_FOUND, NOT_LISTED -> 404;

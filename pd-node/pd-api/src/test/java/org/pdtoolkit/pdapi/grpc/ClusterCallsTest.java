@@ -83,7 +83,7 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
-/** What a store and its clients say to PD, over a real port. */
+/** Tests the region and store calls of the gRPC API through a real port. */
 class ClusterCallsTest {
     private static final RequestHeader HEADER = RequestHeader.newBuilder().setClusterId(7).build();
 
@@ -164,7 +164,7 @@ class ClusterCallsTest {
         timer.close();
     }
 
-    /** What comes on a stream; its end is the last item: a status. */
+    /** Collects the messages of a stream. The final status is added as the last item. */
     private static final class Answers<T> implements StreamObserver<T> {
         private final BlockingQueue<Object> items = new LinkedBlockingQueue<>();
 
@@ -313,7 +313,9 @@ class ClusterCallsTest {
         assertFalse(stores.knows(-1));
     }
 
-    /** After a pause the leader mostly goes on leading; stores need not connect anew. */
+    /**
+     * A leader usually keeps its leadership after a pause, so stores should not have to reconnect.
+     */
     @Test
     void reportsAreTakenWhileTheLeadersFenceIsClosedForAMoment() throws Exception {
         placement.serving = false;

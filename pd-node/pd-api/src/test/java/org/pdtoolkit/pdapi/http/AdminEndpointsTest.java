@@ -49,7 +49,9 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
-/** What is scheduled, and how, over HTTP; the answers are recorded ones of PD. */
+/**
+ * Tests the HTTP endpoints that control scheduling. Most expected responses were recorded from PD.
+ */
 class AdminEndpointsTest {
     private static final long NOW = 1_700_000_000_000L;
 

@@ -31,9 +31,10 @@ import org.pdtoolkit.wire.pdpb.SplitRegionsRequest;
 import org.pdtoolkit.wire.pdpb.SplitRegionsResponse;
 
 /**
- * Orders of clients: TiDB, BR and Lightning split and spread regions before they fill them.
+ * gRPC calls that split and scatter regions and return an operator's status. TiDB, BR and Lightning
+ * use them before they write data to new regions.
  *
- * <p>Source: {@code ScatterRegion} and its neighbours in PD's {@code server/grpc_service.go}.
+ * <p>Source: {@code ScatterRegion} and related handlers in PD's {@code server/grpc_service.go}.
  */
 public final class OperatorCalls implements PdCalls {
 

@@ -21,11 +21,8 @@ import org.pdtoolkit.wire.pdpb.ReportSplitResponse;
 import org.pdtoolkit.wire.pdpb.SplitReason;
 
 /**
- * Stores split their regions by themselves and ask for ids before. What has become of the regions,
- * PD learns from the heartbeats that follow, not from these reports.
- *
- * <p>Source: {@code HandleAskBatchSplit} and its neighbours in PD's {@code
- * server/cluster/cluster_worker.go}.
+ * gRPC calls with which stores request ids before a split and report the split afterwards. {@link
+ * RegionSplits} has the logic.
  */
 public final class SplitCalls implements PdCalls {
 

@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.KeyRange;
 
 /**
- * The regions of several key ranges, each region once.
+ * Scans several key ranges and returns each region once.
  *
  * <p>Source: {@code BatchScanRegions} and {@code scanRegion} in PD's {@code pkg/core/region.go}.
  */
@@ -21,8 +21,8 @@ final class BatchScan {
     private BatchScan() {}
 
     /**
-     * @throws Refusal the ranges are not in order, or a part of them has no region although all
-     *     must have one
+     * @throws Refusal if the ranges overlap or are out of order, or if {@code
+     *     contain_all_key_range} is set and the regions have a hole
      */
     static List<Region> run(RegionReads regions, BatchScanRegionsRequest request) {
         int limit = request.getLimit();
@@ -45,7 +45,7 @@ final class BatchScan {
         return found;
     }
 
-    /** Ranges that meet are one. */
+    /** Validates the ranges and merges adjacent ones. */
     private static List<KeySpan> joined(List<KeyRange> ranges) {
         List<KeySpan> spans = new ArrayList<>();
         KeySpan before = null;

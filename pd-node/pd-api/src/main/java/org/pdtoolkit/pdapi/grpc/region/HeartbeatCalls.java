@@ -20,9 +20,12 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.ReportBucketsRequest;
 import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
 
-/** What stores report of their regions, on streams that stay open. */
+/** Registers the long-lived {@code RegionHeartbeat} and {@code ReportBuckets} streams. */
 public final class HeartbeatCalls implements PdCalls {
-    /** Reports come as bytes, see {@link RegionReport}. */
+    /**
+     * The method descriptor that delivers heartbeats as raw bytes, for {@link RegionReport} to
+     * decode.
+     */
     private static final MethodDescriptor<byte[], RegionHeartbeatResponse> REGIONS =
             PDGrpc.getRegionHeartbeatMethod().toBuilder(
                             PlainBytes.INSTANCE,

@@ -11,23 +11,26 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /**
- * Counts what clients ask about regions, for PD's dashboards.
+ * Metrics for region lookups, as PD's dashboards expect them.
  *
  * <p>Source: {@code server/metrics.go}, {@code pkg/core/metrics.go} and {@code
  * pkg/utils/grpcutil/metrics.go} in PD.
  *
- * <p>Thread: any; who counts never waits.
+ * <p>Thread: any; recording never blocks.
  */
 public final class QueryCounters {
-    /** The bounds of PD's histograms: from 0.5 ms to 2 s. */
+    /** The first bucket bound of PD's histograms, which range from 0.5 ms to 2 s. */
     private static final long FIRST_NANOS = 500_000;
 
     private static final int BOUNDS = 13;
 
-    /** Of successes PD counts one in so many, and its dashboard says so. */
+    /** PD samples one in 100 successful requests, and its dashboard assumes that rate. */
     private static final int SAMPLE = 100;
 
-    /** Callers name themselves; those beyond this number, or with long names, are one. */
+    /**
+     * Clients choose their caller labels. Callers beyond this limit, or with long names, are
+     * counted as "others".
+     */
     private static final int CALLERS_MAX = 100;
 
     private static final int NAME_MAX = 64;
@@ -46,7 +49,7 @@ public final class QueryCounters {
     private final Search byPrevKeys = new Search("by-prev-keys", "prev-keys");
     private final Search byIds = new Search("by-ids", "ids");
 
-    /** One of the three ways to ask {@code QueryRegion} for regions. */
+    /** The metrics for one kind of {@code QueryRegion} lookup: by key, by previous key or by id. */
     final class Search {
         private final String duration;
         private final String asked;
@@ -67,19 +70,20 @@ public final class QueryCounters {
     public void register(MetricRegistry metrics) {
         metrics.histogram(
                         "pd_server_query_region_duration_seconds",
-                        "From a request on a QueryRegion stream to its answer.",
+                        "Time to handle one QueryRegion request, in seconds.",
                         queries)
                 .histograms(
                         "pd_core_query_region_duration_seconds",
-                        "Searches for the regions of one such request.",
+                        "Time spent on region lookups in one QueryRegion request, by"
+                                + " lookup type, in seconds.",
                         searches)
                 .counters(
                         "pd_core_query_region_count",
-                        "Keys and ids that were asked for on QueryRegion streams.",
+                        "Number of keys and region ids requested through QueryRegion.",
                         questions)
                 .counters(
                         "pd_server_region_request_cnt",
-                        "Requests for regions: all that failed, and 1 % of the others.",
+                        "Number of region requests: all failures and a 1 % sample of successes.",
                         requests);
     }
 
@@ -100,7 +104,7 @@ public final class QueryCounters {
         count("QueryRegion", header, failed);
     }
 
-    /** Counts a request by whether it is answered or refused. */
+    /** Runs the handler and counts the request as a success or a failure. */
     <A> A counted(String request, RequestHeader header, Supplier<A> handler) {
         boolean failed = true;
         try {

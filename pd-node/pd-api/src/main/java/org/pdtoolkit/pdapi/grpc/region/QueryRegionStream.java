@@ -20,15 +20,16 @@ import org.pdtoolkit.wire.pdpb.QueryRegionResponse;
 import org.pdtoolkit.wire.pdpb.RegionResponse;
 
 /**
- * One {@code QueryRegion} stream, on which the Go client asks many questions at once: one answer
- * for each request, in order. A client that does not read its answers is not read from either.
+ * Serves one {@code QueryRegion} stream, on which the Go client batches region lookups. Each
+ * request gets one response, in order. The stream stops reading while the client does not read its
+ * responses.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Thread: the connection's event loop.
  */
 final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     private final PdChecks checks;
     private final PdScheduling cluster;
-    private final BooleanSupplier inStep;
+    private final BooleanSupplier inSync;
     private final QueryCounters counters;
     private final ServerCallStreamObserver<QueryRegionResponse> client;
     private boolean stalled;
@@ -37,12 +38,12 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     QueryRegionStream(
             PdChecks checks,
             PdScheduling cluster,
-            BooleanSupplier inStep,
+            BooleanSupplier inSync,
             QueryCounters counters,
             ServerCallStreamObserver<QueryRegionResponse> client) {
         this.checks = checks;
         this.cluster = cluster;
-        this.inStep = inStep;
+        this.inSync = inSync;
         this.counters = counters;
         this.client = client;
         client.disableAutoRequest();
@@ -85,13 +86,13 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
             if (!checks.bootstrapped()) {
                 return refused(ErrorCatalogue.NOT_BOOTSTRAPPED);
             }
-        } else if (!inStep.getAsBoolean()) {
+        } else if (!inSync.getAsBoolean()) {
             return refused(ClusterErrors.REGION_NOT_FOUND);
         }
         QueryRegionResponse.Builder response =
                 QueryRegionResponse.newBuilder().setHeader(checks.header());
         boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
-        // Clients look for the answer to the n-th question at the n-th place.
+        // Clients match results to keys by position, so a miss adds id 0.
         long begin = System.nanoTime();
         for (ByteString key : request.getKeysList()) {
             response.addKeyIdMap(found(response, regions.at(RegionMessages.bytes(key)), buckets));
@@ -114,7 +115,10 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         return response.build();
     }
 
-    /** Adds the region, once; its id, or 0 when there is none. */
+    /**
+     * Adds the region to the response unless it is already there. Returns its id, or 0 if the
+     * region is null.
+     */
     private static long found(
             QueryRegionResponse.Builder response, Region region, boolean buckets) {
         if (region == null) {

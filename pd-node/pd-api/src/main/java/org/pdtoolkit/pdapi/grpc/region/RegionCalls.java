@@ -32,8 +32,8 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
 
 /**
- * Where keys are: what clients ask before they talk to a store. Answers come from one state of all
- * regions; a follower gives those that it has from the leader.
+ * gRPC calls with which clients locate regions. Each response is built from one snapshot of the
+ * region cache. A follower serves the regions that it has synchronized from the leader.
  *
  * <p>Only the leader returns buckets, and only if the stores' configuration enables them.
  *
@@ -43,17 +43,17 @@ public final class RegionCalls implements PdCalls {
 
     private final PdChecks checks;
     private final PdScheduling cluster;
-    private final BooleanSupplier inStep;
+    private final BooleanSupplier inSync;
     private final QueryCounters counters;
 
     /**
-     * @param inStep whether a follower knows all regions of the leader
+     * @param inSync returns whether this member is a follower that has caught up with the leader
      */
     public RegionCalls(
-            PdChecks checks, PdScheduling cluster, BooleanSupplier inStep, QueryCounters counters) {
+            PdChecks checks, PdScheduling cluster, BooleanSupplier inSync, QueryCounters counters) {
         this.checks = checks;
         this.cluster = cluster;
-        this.inStep = inStep;
+        this.inSync = inSync;
         this.counters = counters;
     }
 
@@ -96,7 +96,7 @@ public final class RegionCalls implements PdCalls {
     }
 
     private RegionReads regions() {
-        if (!inStep.getAsBoolean()) {
+        if (!inSync.getAsBoolean()) {
             requireLeader();
         }
         return cluster.regions();
@@ -121,7 +121,10 @@ public final class RegionCalls implements PdCalls {
         return response(regions().get(request.getRegionId()), request.getNeedBuckets());
     }
 
-    /** The leader answers that there is none with nothing; a follower may just not know it yet. */
+    /**
+     * For a missing region, the leader returns an empty response. A follower returns an error,
+     * because its cache may be behind.
+     */
     private GetRegionResponse response(Region region, boolean needBuckets) {
         if (region == null) {
             requireLeader();
@@ -164,7 +167,7 @@ public final class RegionCalls implements PdCalls {
         ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder();
         for (Region region : found) {
             org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
-            // Old clients know these two lists only.
+            // Old clients read only region_metas and leaders.
             response.addRegions(message)
                     .addRegionMetas(message.getRegion())
                     .addLeaders(message.getLeader());
@@ -195,7 +198,7 @@ public final class RegionCalls implements PdCalls {
         return new QueryRegionStream(
                 checks,
                 cluster,
-                inStep,
+                inSync,
                 counters,
                 (ServerCallStreamObserver<QueryRegionResponse>) client);
     }

@@ -21,15 +21,16 @@ import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 
 /**
- * Follows the regions of the PD leader while another member leads: so this member can answer
- * clients that allow it, and leads with all regions known as soon as it has to.
+ * Synchronizes the region cache from the PD leader while this member is a follower. The member can
+ * then serve clients that allow follower reads, and has all regions as soon as it becomes the
+ * leader.
  *
  * <p>Source: PD's {@code pkg/syncer/client.go}.
  *
- * <p>Thread: {@link #tick} on one; the rest any.
+ * <p>Thread: {@link #tick} must be called from a single thread; other methods from any.
  */
 public final class RegionFollower implements AutoCloseable {
-    /** How often the leader is looked at. */
+    /** Interval for checking whether the leader has changed. */
     public static final long TICK_MILLIS = 1_000;
 
     private static final Logger LOG = LogManager.getLogger(RegionFollower.class);
@@ -44,12 +45,12 @@ public final class RegionFollower implements AutoCloseable {
 
     private long followed;
 
-    /** Null while no leader is followed. */
+    /** The stream from the leader, or null if there is none. */
     private volatile Stream stream;
 
     /**
-     * @param name of this member
-     * @param clientUrls of this member
+     * @param name this member's name
+     * @param clientUrls this member's client URLs
      */
     public RegionFollower(
             PdLeadership leadership,
@@ -68,13 +69,13 @@ public final class RegionFollower implements AutoCloseable {
         this.channels = channels;
     }
 
-    /** Whether this member has caught up with the leader and hears of every change. */
+    /** Returns whether this member has caught up with the leader and is receiving its changes. */
     public boolean inStep() {
         Stream current = stream;
-        return current != null && current.inStep;
+        return current != null && current.inSync;
     }
 
-    /** Begins to follow a new leader, or the old one again. */
+    /** Opens a stream to the leader if the leader has changed or the previous stream has ended. */
     public void tick() {
         Optional<Member> leader = leadership.serving() ? Optional.empty() : leadership.leader();
         long wanted = leader.map(Member::id).orElse(0L);
@@ -92,7 +93,7 @@ public final class RegionFollower implements AutoCloseable {
         }
     }
 
-    /** Takes everything from the leader again. Thread: any. */
+    /** Discards the sync position, so that the next stream performs a full sync. Thread: any. */
     public void restart() {
         history.restart(0);
         Stream current = stream;
@@ -114,10 +115,10 @@ public final class RegionFollower implements AutoCloseable {
             implements ClientResponseObserver<SyncRegionRequest, SyncRegionResponse> {
         private ClientCallStreamObserver<SyncRegionRequest> server;
 
-        /** All regions are coming; their numbers are not those of changes. */
+        /** True during a full sync, in which the start index counts regions rather than changes. */
         private boolean everything;
 
-        private volatile boolean inStep;
+        private volatile boolean inSync;
         private volatile boolean ended;
 
         @Override
@@ -137,7 +138,7 @@ public final class RegionFollower implements AutoCloseable {
 
         void cancel() {
             ended = true;
-            server.cancel("another leader", null);
+            server.cancel("the follower closed the region sync stream", null);
         }
 
         @Override
@@ -147,9 +148,9 @@ public final class RegionFollower implements AutoCloseable {
                 return;
             }
             List<Region> regions = SyncMessages.regions(message);
-            boolean first = !inStep && !everything && message.getStartIndex() == 0;
+            boolean first = !inSync && !everything && message.getStartIndex() == 0;
             everything = !regions.isEmpty() && (everything || first);
-            // A leader of an earlier release passes malformed regions on.
+            // A leader that runs an earlier release may forward malformed regions.
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
@@ -160,22 +161,25 @@ public final class RegionFollower implements AutoCloseable {
             }
         }
 
-        /** Thread: "regions", and this member does not lead. */
+        /**
+         * Records applied changes in the history. Runs on the "regions" thread, and only while this
+         * member is a follower.
+         */
         private void changed(long from, List<Region> regions) {
             if (history.next() != from) {
                 history.restart(from);
             }
             regions.forEach(history::add);
-            if (!inStep && !ended) {
-                inStep = true;
-                LOG.info("in step with the regions of the leader next={}", history.next());
+            if (!inSync && !ended) {
+                inSync = true;
+                LOG.info("region cache is in sync with the leader next={}", history.next());
             }
         }
 
         @Override
         public void onError(Throwable failure) {
             if (!ended) {
-                LOG.debug("the leader's regions are not followed: {}", failure.toString());
+                LOG.debug("region sync from the leader failed: {}", failure.toString());
             }
             stopped();
         }
@@ -186,7 +190,7 @@ public final class RegionFollower implements AutoCloseable {
         }
 
         private void stopped() {
-            inStep = false;
+            inSync = false;
             ended = true;
         }
     }

@@ -26,24 +26,31 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 
 /**
- * One {@code RegionHeartbeat} stream. A report has no answer; only what PD has to tell the store is
- * sent. A bad report does not end the stream, that this member cannot take any does; but not while
- * no member leads: this member may well go on, and all stores would connect anew.
+ * Serves one {@code RegionHeartbeat} stream. Heartbeats are not acknowledged; the stream carries
+ * only commands and errors back to the store.
  *
- * <p>Reports are taken as they come off the wire, see {@link WireStream}. When more come than can
- * be dealt with they wait here, and in the end the store does.
+ * <p>An invalid region does not close the stream. The stream closes if this member cannot accept
+ * heartbeats, except while there is no PD leader: this member is likely to be re-elected, and all
+ * stores would have to reconnect.
+ *
+ * <p>Heartbeats are read directly from the transport; see {@link WireStream}. If they arrive faster
+ * than they are processed, they queue here until flow control blocks the store.
  *
  * <p>Source: {@code RegionHeartbeat} in PD's {@code server/grpc_service.go}.
  *
- * <p>Thread: reports come on the connection's network loop; {@link #send} is for any.
+ * <p>Thread: heartbeats arrive on the connection's event loop; {@link #send} may be called from any
+ * thread.
  */
 final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** How long a stream stays the store's without a look at who reports on it. */
+    /** Interval at which the stream is bound again to the store that sends on it. */
     private static final long BIND_NANOS = 60_000 * NANOS_PER_MILLI;
 
-    /** Timestamps are given out on the same network loops, and must not wait for many reports. */
+    /**
+     * Heartbeats per event loop turn. TSO requests share the event loops and must not wait for long
+     * batches.
+     */
     private static final int AT_ONCE = 32;
 
     private final PdChecks checks;
@@ -54,10 +61,12 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private final ReplicationMode replication;
     private final ServerCallStreamObserver<RegionHeartbeatResponse> client;
 
-    /** Reports that wait for their turn, or for room. */
+    /**
+     * Heartbeats that are waiting for an event loop turn or for capacity in the heartbeat queue.
+     */
     private final Queue<byte[]> waiting = new ArrayDeque<>();
 
-    /** The one that came last. */
+    /** The reusable decoder, which holds the most recent heartbeat. */
     private final RegionReport report = new RegionReport();
 
     private boolean bound;
@@ -94,7 +103,9 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
                                 (data, from, until) -> takeFromWire(stream, data, from, until)));
     }
 
-    /** False when the store does not take it: the stream has ended, or is not read from. */
+    /**
+     * Sends a response. Returns false if the stream is closed or the store is not reading from it.
+     */
     synchronized boolean send(RegionHeartbeatResponse message) {
         if (ended || !client.isReady()) {
             return false;
@@ -134,7 +145,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
                                 }));
     }
 
-    /** Returns the size of what is dealt with. */
+    /** Processes up to {@code count} queued heartbeats and returns their total size in bytes. */
     private int catchUp(int count) {
         int size = 0;
         for (int i = 0; i < count && !waiting.isEmpty(); i++) {
@@ -168,7 +179,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             return;
         }
         Region region = report.region(cluster.regions().get(report.regionId()));
-        // Before the checks: the ids in a refused report are in use too.
+        // Observe the ids before validation, because the ids in a rejected heartbeat are in use
+        // too.
         boolean idsAccepted = ids.observe(region);
         long storeId = report.storeId();
         if (!stores.knows(storeId)) {
@@ -195,7 +207,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     }
 
     /**
-     * @param problem why the region is refused; null if it is valid
+     * @param problem the reason to reject the region, or null if it is valid
      */
     private void submit(Region region, String problem) {
         if (problem != null) {
@@ -224,7 +236,10 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         return ended;
     }
 
-    /** Followers answer so too: the cluster runs on the leader only. */
+    /**
+     * Closes the stream with NOT_BOOTSTRAPPED. Followers respond this way too, because only the
+     * leader runs the cluster.
+     */
     private synchronized void notBootstrapped() {
         if (!ended) {
             ended = true;
@@ -251,7 +266,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         streams.ended(this);
     }
 
-    /** PD ends the stream so; stores do not look at it. */
+    /** Closes the stream with the same error as PD. Stores ignore the status. */
     @Override
     public void onCompleted() {
         catchUp(Integer.MAX_VALUE);

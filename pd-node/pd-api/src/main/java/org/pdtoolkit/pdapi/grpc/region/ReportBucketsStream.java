@@ -13,11 +13,11 @@ import org.pdtoolkit.wire.pdpb.ReportBucketsRequest;
 import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
 
 /**
- * One {@code ReportBuckets} stream, see {@link BucketReports}.
+ * Serves one {@code ReportBuckets} stream and passes its reports to {@link BucketReports}.
  *
  * <p>Source: {@code ReportBuckets} in PD's {@code server/grpc_service.go}.
  *
- * <p>Thread: the connection's network loop.
+ * <p>Thread: the connection's event loop.
  */
 final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> {
     private final PdChecks checks;
@@ -64,7 +64,7 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
         }
     }
 
-    /** PD ends the stream so; stores do not look at it. */
+    /** Closes the stream with the same error as PD. Stores ignore the status. */
     @Override
     public void onCompleted() {
         end(ClusterErrors.STREAM_HALF_CLOSED.status());

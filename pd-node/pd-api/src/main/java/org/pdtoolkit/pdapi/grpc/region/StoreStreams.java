@@ -16,14 +16,17 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
- * The way to the stores: PD never calls one, it answers on the heartbeat stream that the store has
- * opened. Of several streams of a store the one that reported last counts.
+ * Sends commands to stores. PD never connects to a store; it writes to the region heartbeat stream
+ * that the store has opened. If a store has several streams, the most recently bound one is used.
  *
- * <p>Thread: any; never blocks. What a store does not take in time is dropped: operators send their
- * commands again.
+ * <p>Thread: any; never blocks. A message is dropped if the store is not reading, and operators
+ * resend their commands.
  */
 public final class StoreStreams {
-    /** How often every store hears something, so that neither side takes the other for dead. */
+    /**
+     * Interval of keepalive messages, which prevent either side from treating an idle stream as
+     * dead.
+     */
     public static final long KEEP_ALIVE_MILLIS = 60_000;
 
     private final PdCluster cluster;
@@ -32,10 +35,11 @@ public final class StoreStreams {
     private final LongAdder dropped = new LongAdder();
     private volatile Listener listener = (storeId, taken) -> {};
 
-    /** Hears of each message for a store. */
+    /** Receives a callback for each message addressed to a store. */
     public interface Listener {
         /**
-         * @param taken else the store had no stream, or did not read from it
+         * @param taken false if the message was dropped because the store has no stream or is not
+         *     reading
          */
         void sent(long storeId, boolean taken);
     }
@@ -57,7 +61,7 @@ public final class StoreStreams {
         byStore.values().remove(stream);
     }
 
-    /** Messages that no stream took. */
+    /** Returns the number of dropped messages. */
     public long dropped() {
         return dropped.sum();
     }
@@ -69,7 +73,7 @@ public final class StoreStreams {
         }
     }
 
-    /** Tells the store that a report of it is not taken in. */
+    /** Notifies a store that its heartbeat was rejected as stale. */
     public void refused(
             org.pdtoolkit.schedule.region.Region reported,
             org.pdtoolkit.schedule.region.Region known) {
@@ -98,7 +102,10 @@ public final class StoreStreams {
         listener.sent(storeId, taken);
     }
 
-    /** Nothing but the cluster id: a message that a store passes over. */
+    /**
+     * Sends every store a message with only the cluster id, which stores ignore, and unbinds
+     * removed stores.
+     */
     public void keepAlive() {
         RegionHeartbeatResponse message =
                 RegionHeartbeatResponse.newBuilder()

@@ -17,13 +17,14 @@ import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 
 /**
- * Gives the leader's regions to followers, this project's and PD's: first all, or what a follower
- * has missed, then changes as they come.
+ * Serves {@code SyncRegions}, which replicates the leader's region cache to followers, including
+ * pd-server followers. A follower first receives all regions, or only the changes that it has
+ * missed, and then each new change.
  *
  * <p>Source: PD's {@code pkg/syncer/server.go}.
  */
 public final class SyncCalls implements PdCalls {
-    /** How often a follower hears something. */
+    /** Interval of keepalive messages to followers. */
     public static final long KEEP_ALIVE_MILLIS = 10_000;
 
     private final PdChecks checks;
@@ -31,11 +32,11 @@ public final class SyncCalls implements PdCalls {
     private final RegionHistory history;
     private final Executor sender;
 
-    /** By the names of the members. */
+    /** The open streams by member name. */
     private final Map<String, SyncRegionsStream> followers = new ConcurrentHashMap<>();
 
     /**
-     * @param sender runs what sends, a batch at a time
+     * @param sender the executor that sends the batches
      */
     public SyncCalls(
             PdChecks checks, PdScheduling cluster, RegionHistory history, Executor sender) {
@@ -68,7 +69,7 @@ public final class SyncCalls implements PdCalls {
         return sender;
     }
 
-    /** One stream a member: a new one ends the old one. */
+    /** Registers a member's stream and closes its previous one. */
     void bind(String member, SyncRegionsStream stream) {
         SyncRegionsStream old = followers.put(member, stream);
         if (old != null && old != stream) {
@@ -80,17 +81,17 @@ public final class SyncCalls implements PdCalls {
         followers.values().remove(stream);
     }
 
-    /** Regions have changed. Thread: any; never blocks. */
+    /** Notifies all streams that regions have changed. Thread: any; never blocks. */
     public void changed() {
         followers.values().forEach(SyncRegionsStream::goOn);
     }
 
-    /** To be called every {@link #KEEP_ALIVE_MILLIS}. */
+    /** Sends a keepalive to each follower. Call this every {@link #KEEP_ALIVE_MILLIS}. */
     public void keepAlive() {
         followers.values().forEach(SyncRegionsStream::keepAlive);
     }
 
-    /** This member leads no more. */
+    /** Closes all streams. Called when this member loses leadership. */
     public void stop() {
         followers.values().forEach(stream -> stream.end(ClusterErrors.SYNC_STOPPED.status()));
     }

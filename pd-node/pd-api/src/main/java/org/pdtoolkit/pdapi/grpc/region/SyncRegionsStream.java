@@ -19,10 +19,10 @@ import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 
 /**
- * One {@code SyncRegions} stream. It sends as fast as the follower reads, and a batch at a time, so
- * that others get their turn on the sending thread.
+ * Serves one {@code SyncRegions} stream. It sends as fast as the follower reads, one batch per
+ * task, so that streams share the sender thread fairly.
  *
- * <p>Thread: any; what is sent is guarded by this.
+ * <p>Thread: any; sending is guarded by {@code this}.
  */
 final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private static final int BATCH = 1_000;
@@ -33,15 +33,18 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private final AtomicBoolean woken = new AtomicBoolean();
     private boolean ended;
 
-    /** All regions while the follower gets them; else null. */
+    /** The snapshot that is being sent during a full sync; otherwise null. */
     private RegionReads all;
 
-    /** How many of {@link #all} were sent, and up to which key. */
+    /**
+     * The number of regions sent from {@link #all}. {@link #reached} is the end key of the last
+     * one.
+     */
     private long position;
 
     private Bytes reached = Bytes.EMPTY;
 
-    /** Number of the next change for the follower; less than 0 before it has asked. */
+    /** The index of the next change to send; negative until the follower's request has arrived. */
     private long next = -1;
 
     SyncRegionsStream(
@@ -83,7 +86,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         goOn();
     }
 
-    /** Sends what there is, soon. */
+    /** Schedules a send task unless one is already pending. */
     void goOn() {
         if (woken.compareAndSet(false, true)) {
             calls.sender().execute(this::sendSome);
@@ -105,7 +108,10 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         goOn();
     }
 
-    /** The next regions of all. Behind the last an empty message says where the changes begin. */
+    /**
+     * Sends the next batch of a full sync. After the last batch, an empty message carries the index
+     * of the next change.
+     */
     private void sendAll() {
         List<Region> some = all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
         if (some.isEmpty()) {
@@ -125,8 +131,11 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private boolean sendChanges() {
         List<Region> some = calls.history().since(next, BATCH);
         if (some == null) {
-            // Too slow for the history: it has to begin anew.
-            end(Status.UNAVAILABLE.withDescription("the changes were too many: ask for all"));
+            // The history no longer has the follower's next change, so it needs a full sync.
+            end(
+                    Status.UNAVAILABLE.withDescription(
+                            "the follower is too far behind the region history;"
+                                    + " request a full sync"));
             return false;
         }
         if (some.isEmpty()) {

@@ -14,19 +14,19 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Lets single checkers rest. */
+/** Endpoints that pause and resume checkers and show whether a checker is paused. */
 public final class CheckerEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final SchedulerRequests schedulers;
 
-    public CheckerEndpoints(PdCluster founded, SchedulerRequests schedulers) {
-        this.founded = founded;
+    public CheckerEndpoints(PdCluster bootstrap, SchedulerRequests schedulers) {
+        this.bootstrap = bootstrap;
         this.schedulers = schedulers;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .always("GET", "/checker/{name}", this::state)
                 .always("POST", "/checker/{name}", this::pause);
     }

@@ -16,21 +16,22 @@ import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 
 /**
- * Why a region or a store is moved or left alone: a list with who says so, the reason, and the
- * store that it is about. Other PDs have no such pages.
+ * Endpoints that explain why a region or a store is or is not being scheduled. The response is a
+ * list of findings, each with its component ({@code who}), reason and store. PD does not have these
+ * endpoints.
  */
 public final class ExplainEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final Explanations explanations;
 
-    public ExplainEndpoints(PdCluster founded, Explanations explanations) {
-        this.founded = founded;
+    public ExplainEndpoints(PdCluster bootstrap, Explanations explanations) {
+        this.bootstrap = bootstrap;
         this.explanations = explanations;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .add("GET", "/explain/region/{id}", this::region)
                 .add("GET", "/explain/store/{id}", this::store);
     }

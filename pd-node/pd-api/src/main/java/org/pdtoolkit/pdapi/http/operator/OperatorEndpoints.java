@@ -22,23 +22,26 @@ import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Operators that run, wait or have ended. For new ones see {@link RegionWorkEndpoints}. */
+/**
+ * Endpoints that list and cancel operators. {@link RegionWorkEndpoints} serves {@code POST
+ * /operators}.
+ */
 public final class OperatorEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final OperatorControl operators;
     private final GoTimes times;
 
-    public OperatorEndpoints(PdCluster founded, OperatorControl operators, GoTimes times) {
-        this.founded = founded;
+    public OperatorEndpoints(PdCluster bootstrap, OperatorControl operators, GoTimes times) {
+        this.bootstrap = bootstrap;
         this.operators = operators;
         this.times = times;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .always("GET", "/operators", this::list)
                 .always("DELETE", "/operators", this::cancelAll)
                 .always("GET", "/operators/records", this::records)

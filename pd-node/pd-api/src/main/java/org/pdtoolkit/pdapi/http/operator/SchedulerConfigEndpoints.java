@@ -26,8 +26,9 @@ import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * The settings of each scheduler. One that does not run has no pages, and one without settings says
- * so on every page.
+ * Endpoints under {@code /scheduler-config} that read and change a scheduler's configuration. As in
+ * PD, they return 404 for a scheduler that is not running, and a plain-text notice for a scheduler
+ * without configuration.
  */
 public final class SchedulerConfigEndpoints implements HttpEndpoints {
     private static final String ROOT = PdApi.V1 + "/scheduler-config/{scheduler}";
@@ -35,7 +36,7 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
             ROOT.replace("{scheduler}", SchedulerType.BALANCE_RANGE.text()) + "/job";
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
-    /** In PD these read their bodies themselves, and refuse them in another form. */
+    /** Schedulers whose PD handlers decode the body themselves and return 500 for invalid JSON. */
     private static final Set<String> DECODING =
             Set.of(SchedulerType.BALANCE_LEADER.text(), SchedulerType.BALANCE_HOT_REGION.text());
 
@@ -113,7 +114,10 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
                 .exceptionally(failure -> plain ? plainly(failure) : failed(failure));
     }
 
-    /** Where the answer is plain text, so is the refusal of a single value. */
+    /**
+     * Like {@link #failed}, for endpoints with plain-text responses: an invalid value is reported
+     * as plain text too.
+     */
     private static HttpReply plainly(Throwable failure) {
         return KvException.unwrapped(failure) instanceof SchedulerRefused refused
                         && refused.problem() == SchedulerRefused.Problem.INVALID

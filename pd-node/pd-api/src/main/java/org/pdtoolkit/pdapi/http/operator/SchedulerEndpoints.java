@@ -30,27 +30,30 @@ import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Which schedulers run and rest. For their own settings see {@link SchedulerConfigEndpoints}. */
+/**
+ * Endpoints that list, add, remove, pause and diagnose schedulers. {@link SchedulerConfigEndpoints}
+ * serves their configuration.
+ */
 public final class SchedulerEndpoints implements HttpEndpoints {
 
-    /** 100 years. A longer pause is cut to this, so that its end is a valid time. */
+    /** 100 years. Longer pauses are capped so that the resume time does not overflow. */
     private static final long PAUSE_SECONDS_MAX = 100L * 365 * 86_400;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final SchedulerRequests schedulers;
     private final GoTimes times;
 
-    public SchedulerEndpoints(PdCluster founded, SchedulerRequests schedulers, GoTimes times) {
-        this.founded = founded;
+    public SchedulerEndpoints(PdCluster bootstrap, SchedulerRequests schedulers, GoTimes times) {
+        this.bootstrap = bootstrap;
         this.schedulers = schedulers;
         this.times = times;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .add("GET", "/schedulers/diagnostic/{name}", this::diagnosis)
                 .always("GET", "/schedulers", this::list)
                 .always("POST", "/schedulers", this::create)
@@ -89,7 +92,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         return list;
     }
 
-    /** Whole seconds, as PD keeps them. */
+    /** Formats a monotonic timestamp, truncated to seconds as in PD. */
     private String time(long monotonic) {
         return ClusterEndpoints.time(times.unix(monotonic) / 1_000 * NANOS_PER_SECOND);
     }
@@ -111,7 +114,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             try {
                 checkRange(options);
             } catch (Refusal e) {
-                // PD calls this its own fault.
+                // PD returns 500 here, although the request is at fault.
                 return CompletableFuture.completedFuture(Replies.message(500, e.getMessage()));
             }
         }
@@ -149,7 +152,10 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         return schedulers.remove(name).thenApply(answer -> Replies.message(200, answer));
     }
 
-    /** An old form: the store stands behind the name. It never says more than whether it worked. */
+    /**
+     * Serves the legacy form with the store id appended to the scheduler name. The response has
+     * only a status; its body is null.
+     */
     private CompletionStage<HttpReply> removeStore(SchedulerType type, String store) {
         CompletableFuture<String> removed;
         try {
@@ -180,7 +186,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                 });
     }
 
-    /** The field {@code delay} of a body, in seconds. */
+    /** Returns the {@code delay} field of the request body, in seconds. */
     static long delay(HttpCall call) {
         Object delay = JsonBody.object(call).get("delay");
         if (delay == null) {

@@ -16,23 +16,26 @@ import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Makes members forget regions, for operators who suspect that they know them wrong. */
+/**
+ * Admin endpoints that remove regions from a member's region cache, for use when the cache is
+ * suspected to be wrong.
+ */
 public final class CacheEndpoints implements HttpEndpoints {
     private static final String FOLLOWER =
             " removed from follower cache and the follower starts to resync regions from leader.";
 
     private final PdCluster cluster;
     private final PdRegionCache cache;
-    private final Supplier<CompletionStage<Void>> followAnew;
+    private final Supplier<CompletionStage<Void>> resync;
 
     /**
-     * @param followAnew makes a follower ask the leader for all regions
+     * @param resync makes a follower request all regions from the leader again
      */
     public CacheEndpoints(
-            PdCluster cluster, PdRegionCache cache, Supplier<CompletionStage<Void>> followAnew) {
+            PdCluster cluster, PdRegionCache cache, Supplier<CompletionStage<Void>> resync) {
         this.cluster = cluster;
         this.cache = cache;
-        this.followAnew = followAnew;
+        this.resync = resync;
     }
 
     @Override
@@ -60,12 +63,15 @@ public final class CacheEndpoints implements HttpEndpoints {
                 : answer(followed(call), "All regions are" + FOLLOWER);
     }
 
-    /** Only a follower that was asked to answer by itself gets here without a cluster. */
+    /**
+     * Resynchronizes a follower. Fails with "not bootstrapped" unless the request allows a follower
+     * to serve it.
+     */
     private CompletionStage<Void> followed(HttpCall call) {
         if (call.field(PdApi.ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isEmpty()) {
             throw new Refusal(org.pdtoolkit.wire.ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
         }
-        return followAnew.get();
+        return resync.get();
     }
 
     private CompletionStage<HttpReply> forgetForGood(HttpCall call, List<String> variables) {

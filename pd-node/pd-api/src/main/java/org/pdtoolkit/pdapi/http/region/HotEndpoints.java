@@ -30,23 +30,26 @@ import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Where the load is: hot regions, hot parts of them, and what each store reads and writes. */
+/**
+ * Endpoints under {@code /hotspot} that show hot regions, hot buckets and the read and write rates
+ * of stores.
+ */
 public final class HotEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final RegionStatistics statistics;
     private final GoTimes times;
 
-    public HotEndpoints(PdCluster founded, RegionStatistics statistics, GoTimes times) {
-        this.founded = founded;
+    public HotEndpoints(PdCluster bootstrap, RegionStatistics statistics, GoTimes times) {
+        this.bootstrap = bootstrap;
         this.statistics = statistics;
         this.times = times;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .always("GET", "/hotspot/regions/write", regions(Traffic.WRITE))
                 .always("GET", "/hotspot/regions/read", regions(Traffic.READ))
                 .always("GET", "/hotspot/stores", this::stores)

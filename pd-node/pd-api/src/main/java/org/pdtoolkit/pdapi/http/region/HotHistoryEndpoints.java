@@ -23,7 +23,7 @@ import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 
-/** Regions that were hot at some time. The question stands in the body of a GET. */
+/** The endpoint for the hot region history. As in PD, the query is the body of a GET request. */
 public final class HotHistoryEndpoints implements HttpEndpoints {
     private static final String REQUEST = "HistoryHotRegionsRequest";
     private static final String FLAG = "[]bool";
@@ -48,7 +48,8 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
             body = JsonBody.object(JsonBody.value(call), "Go value of type server." + REQUEST);
             time(body, "start_time");
             time(body, "end_time");
-            // Of these two, none means none; of the others, all.
+            // An empty is_leaders or is_learners list matches nothing; other empty lists match
+            // everything.
             wanted =
                     one(body, "is_leaders", HotRegionEntry::leader, FLAG, false)
                             .and(one(body, "is_learners", HotRegionEntry::learner, FLAG, false))
@@ -95,9 +96,11 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
     }
 
     /**
-     * @param list of the values that a field may have
-     * @param type for the text of a refusal
-     * @param noneIsAll what an empty list stands for
+     * Returns a filter that accepts entries whose field has one of the requested values.
+     *
+     * @param list the name of the request field with the accepted values
+     * @param type the Go type of that field, for the error message
+     * @param noneIsAll whether an empty list matches every entry
      */
     private static Predicate<HotRegionEntry> one(
             Map<String, Object> body,

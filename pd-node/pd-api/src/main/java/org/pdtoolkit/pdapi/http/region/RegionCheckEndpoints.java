@@ -16,25 +16,28 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
 import org.pdtoolkit.schedule.region.KeySpan;
 
-/** Regions with something about them: too few peers, a peer that is down, an unusual size. */
+/**
+ * Endpoints that list regions by condition, such as a missing peer, a down peer or an unusual size,
+ * and that show whether a key range is replicated.
+ */
 public final class RegionCheckEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final RegionStatistics statistics;
     private final BackgroundPool readers;
 
     /**
-     * @param readers look at all regions
+     * @param readers the pool that scans all regions
      */
     public RegionCheckEndpoints(
-            PdCluster founded, RegionStatistics statistics, BackgroundPool readers) {
-        this.founded = founded;
+            PdCluster bootstrap, RegionStatistics statistics, BackgroundPool readers) {
+        this.bootstrap = bootstrap;
         this.statistics = statistics;
         this.readers = readers;
     }
 
     @Override
     public void addTo(Router router) {
-        ClusterRoutes routes = new ClusterRoutes(router, founded);
+        ClusterRoutes routes = new ClusterRoutes(router, bootstrap);
         for (Condition condition : Condition.values()) {
             routes.add(
                     "GET",
@@ -56,7 +59,10 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                                                         readers.executor())));
     }
 
-    /** Both keys have to be there; else PD has no such page. */
+    /**
+     * Returns the replication state of a key range. As in PD, the route matches only if both keys
+     * are given.
+     */
     private CompletionStage<HttpReply> replicated(HttpCall call, List<String> variables) {
         if (!Query.has(call, "startKey") || !Query.has(call, "endKey")) {
             return CompletableFuture.completedFuture(Replies.notFound());

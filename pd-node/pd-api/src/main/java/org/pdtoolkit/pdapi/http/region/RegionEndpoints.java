@@ -36,8 +36,8 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * Regions by id, key and store, the largest of them, and their sizes. All answers come from the
- * regions of one moment; what looks at every region runs in the background.
+ * Endpoints that look up regions by id, key and store, and list top regions and histograms. Each
+ * response is built from one snapshot of the region cache. Full scans run in a background pool.
  */
 public final class RegionEndpoints implements HttpEndpoints {
     private static final int LIMIT = 16;
@@ -50,8 +50,9 @@ public final class RegionEndpoints implements HttpEndpoints {
     private final BackgroundPool readers;
 
     /**
-     * @param known whether this member knows all regions: a follower may
-     * @param readers for what takes long
+     * @param known returns whether this member has all regions: true on the leader and on a
+     *     synchronized follower
+     * @param readers the pool for long-running reads
      */
     public RegionEndpoints(
             BooleanSupplier known,
@@ -132,7 +133,7 @@ public final class RegionEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
         long id = GoNumbers.id(variables.get(0));
         if (id == 0) {
-            // PD answers with an error object that renders empty.
+            // PD returns an error object that is rendered as empty JSON.
             return done(Replies.tree(400, Map.of()));
         }
         return done(one(found(cluster.regions().get(id), Long.toUnsignedString(id))));
@@ -147,7 +148,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         return rawPath.substring(rawPath.lastIndexOf('/') + 1);
     }
 
-    /** Keys are raw bytes, or their hexadecimal text with {@code format=hex}. */
+    /** Decodes a key, which is raw bytes or, with {@code format=hex}, a hex string. */
     private static Bytes key(HttpCall call, Bytes sent) {
         if (!Query.first(call, "format").equals("hex")) {
             return sent;
@@ -163,10 +164,13 @@ public final class RegionEndpoints implements HttpEndpoints {
         }
     }
 
-    /** Standard 16, at most 10,240; 0 or less stands for all. */
-    static int limit(HttpCall call, int standard) {
+    /**
+     * Returns the {@code limit} parameter, capped at 10,240, or the default if it is absent. 0 or
+     * less means no limit.
+     */
+    static int limit(HttpCall call, int defaultValue) {
         String text = Query.first(call, "limit");
-        return text.isEmpty() ? standard : (int) Math.min(GoNumbers.whole(text), LIMIT_MAX);
+        return text.isEmpty() ? defaultValue : (int) Math.min(GoNumbers.whole(text), LIMIT_MAX);
     }
 
     private CompletionStage<HttpReply> scan(HttpCall call, List<String> variables) {
@@ -206,7 +210,9 @@ public final class RegionEndpoints implements HttpEndpoints {
                 () -> listed(wanted == null ? allOf(regions, store) : matching(regions, wanted)));
     }
 
-    /** Those that the store leads, those that it follows, and its learners, each by key. */
+    /**
+     * Returns the regions of a store: leaders, then followers, then learners, each in key order.
+     */
     private static List<Region> allOf(RegionReads regions, long store) {
         List<Region> found = matching(regions, region -> region.peerOn(store) != null);
         return found.stream().sorted(Comparator.comparingInt(r -> part(r, store))).toList();
@@ -216,7 +222,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         return leads(region, store) ? 0 : region.peerOn(store).isLearner() ? 2 : 1;
     }
 
-    /** Keys of raw clients first, then those of transactions. */
+    /** Lists the regions of a keyspace: the raw KV range first, then the transactional range. */
     private CompletionStage<HttpReply> ofKeyspace(HttpCall call, List<String> variables) {
         long id = GoNumbers.id(variables.get(0));
         if (keyspaces.get(id).isEmpty()) {
@@ -242,7 +248,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         return peer != null && region.isPending(peer.id());
     }
 
-    /** In the order of their keys. */
+    /** Returns the matching regions in key order. */
     static List<Region> matching(RegionReads regions, Predicate<Region> wanted) {
         TreeMap<Bytes, Region> found = new TreeMap<>();
         regions.each(
@@ -284,7 +290,7 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     /**
-     * @param boundMin the smallest width of a column
+     * @param boundMin the minimum width of a histogram bucket
      */
     private HttpEndpoint histogram(long boundMin, ToLongFunction<Region> measure) {
         return (call, variables) -> {

@@ -15,17 +15,18 @@ import org.pdtoolkit.schedule.region.RegionDetails;
 import org.pdtoolkit.schedule.region.RegionFlow;
 
 /**
- * Writes regions as PD shows them. Source: {@code RegionInfo} in PD's {@code
- * pkg/response/region.go}.
+ * Writes regions in PD's JSON format.
+ *
+ * <p>Source: {@code RegionInfo} in PD's {@code pkg/response/region.go}.
  */
 public final class RegionJson {
-    /** For a neighbour that is not there. */
+    /** The placeholder for a sibling that does not exist. */
     private static final Region NONE = Region.builder(0).build();
 
     private RegionJson() {}
 
     /**
-     * @param region null: one without anything
+     * @param region the region, or null to write an empty placeholder
      */
     static void write(JsonGenerator json, Region region) throws IOException {
         Region shown = region == null ? NONE : region;
@@ -132,7 +133,7 @@ public final class RegionJson {
         json.writeNumberField("approximate_columnar_kv_size", flow.columnarMib());
     }
 
-    /** A peer without what follows from its other fields. */
+    /** Returns a peer without the derived fields {@code role_name} and {@code is_learner}. */
     public static Map<String, Object> plainPeer(Peer peer) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", peer.id());

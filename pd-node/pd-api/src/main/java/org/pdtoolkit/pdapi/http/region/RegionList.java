@@ -17,11 +17,11 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * The body of a list of regions, written a piece at a time as the client takes it: of a million
- * regions it is half a gigabyte.
+ * Streams a list of regions as JSON, one chunk at a time as the client reads. The body for a
+ * million regions is half a gigabyte.
  */
 final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
-    /** About a hundred KiB. */
+    /** Regions per chunk; about 100 KiB. */
     private static final int PIECE = 256;
 
     private static final List<HttpField> FIELDS =
@@ -39,14 +39,14 @@ final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
     }
 
     /**
-     * @param regions null stands for one without anything
-     * @param writers write the pieces
+     * @param regions the regions; a null element is written as an empty placeholder
+     * @param writers the executor that serializes the chunks
      */
     static HttpReply reply(List<Region> regions, Executor writers) {
         return reply(regions.size(), regions.iterator(), writers);
     }
 
-    /** All regions, in the order of their keys. */
+    /** Returns a response with all regions in key order. */
     static HttpReply all(RegionReads regions, Executor writers) {
         return reply(regions.size(), new Walk(regions), writers);
     }
@@ -55,7 +55,7 @@ final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
         return HttpReply.streamed(200, FIELDS, new RegionList(count, regions, writers));
     }
 
-    /** Goes through regions of one moment without a list of them all. */
+    /** Iterates over a snapshot in batches, without copying all regions into a list. */
     private static final class Walk implements Iterator<Region> {
         private final RegionReads regions;
         private Iterator<Region> some;
@@ -97,8 +97,8 @@ final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
     }
 
     /**
-     * The port asks for one piece at a time, and for the next one when it has that. So only one
-     * thread is here at any time.
+     * Serializes chunks on demand. The HTTP server requests the next chunk only after it has
+     * received the previous one, so only one thread runs here at a time.
      */
     private final class Writing implements Flow.Subscription {
         private final Flow.Subscriber<? super List<ByteBuffer>> client;
@@ -126,7 +126,7 @@ final class RegionList implements Flow.Publisher<List<ByteBuffer>> {
             byte[] piece = piece(begun);
             begun = true;
             boolean last = !regions.hasNext();
-            // What was asked for beyond the end is nothing.
+            // Ignore further requests after the last chunk.
             cancelled = last;
             client.onNext(List.of(buffer(head), ByteBuffer.wrap(piece), buffer(last ? "]}" : "")));
             if (last) {

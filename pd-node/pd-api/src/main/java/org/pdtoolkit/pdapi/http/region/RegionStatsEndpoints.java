@@ -19,22 +19,25 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionReads;
 
-/** How much data a key range has, and how much of it each store. TiDB shows tables with it. */
+/**
+ * The endpoint for the region count and size of a key range, in total and per store. TiDB uses it
+ * to show table statistics.
+ */
 public final class RegionStatsEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final PdScheduling cluster;
     private final RegionStatistics statistics;
     private final BackgroundPool readers;
 
     /**
-     * @param readers add the regions up
+     * @param readers the pool that aggregates the regions
      */
     public RegionStatsEndpoints(
-            PdCluster founded,
+            PdCluster bootstrap,
             PdScheduling cluster,
             RegionStatistics statistics,
             BackgroundPool readers) {
-        this.founded = founded;
+        this.bootstrap = bootstrap;
         this.cluster = cluster;
         this.statistics = statistics;
         this.readers = readers;
@@ -42,7 +45,7 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded).add("GET", "/stats/region", this::stats);
+        new ClusterRoutes(router, bootstrap).add("GET", "/stats/region", this::stats);
     }
 
     private CompletionStage<HttpReply> stats(HttpCall call, List<String> variables) {

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Adds regions up: how much data, and how much of it each store has.
+ * Aggregates the size and key count of regions, in total and per store.
  *
  * <p>Source: {@code RegionStats} in PD's {@code pkg/statistics/region.go}.
  */
@@ -29,7 +29,10 @@ final class RegionSums {
     private static final String LEADER_READS = "store_leader_read_";
     private static final String PEER_READS = "store_peer_read_";
 
-    /** Null: all stores count, and no load. */
+    /**
+     * The selected stores and their hot peers. If null, all stores are included and loads are
+     * omitted.
+     */
     private final HotLoads hot;
 
     private long regions;
@@ -39,14 +42,14 @@ final class RegionSums {
     private long columnarMib;
     private long keys;
 
-    /** By name, then by store. */
+    /** The per-store totals, by JSON field name and then by store id. */
     private final Map<String, Map<String, Object>> stores = new TreeMap<>();
 
     private RegionSums(HotLoads hot) {
         this.hot = hot;
     }
 
-    /** Only how many there are. */
+    /** Returns statistics that contain only the region count. */
     static Map<String, Object> ofCount(long regions) {
         RegionSums sums = new RegionSums(null);
         sums.regions = regions;
@@ -65,7 +68,10 @@ final class RegionSums {
         return sums.json(true);
     }
 
-    /** With loads, every store is shown, also one that has nothing. */
+    /**
+     * Adds zero totals for a store. With loads, every selected store is listed, even without
+     * regions.
+     */
     private void begin(long store) {
         String id = Long.toUnsignedString(store);
         for (String name : SIZES) {
@@ -130,7 +136,7 @@ final class RegionSums {
     }
 
     /**
-     * @param withStores else only the regions were counted
+     * @param withStores false if the regions were only counted
      */
     private Map<String, Object> json(boolean withStores) {
         Map<String, Object> json = new LinkedHashMap<>();

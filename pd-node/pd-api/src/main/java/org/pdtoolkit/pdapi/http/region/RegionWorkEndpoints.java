@@ -26,24 +26,24 @@ import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Has many regions scattered, split, or looked at soon. */
+/** Endpoints that scatter and split regions, accelerate their scheduling, and create operators. */
 public final class RegionWorkEndpoints implements HttpEndpoints {
     private static final int ACCELERATED = 256;
     private static final int RETRIES = 5;
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final PdScheduling cluster;
     private final RegionRequests requests;
 
-    public RegionWorkEndpoints(PdCluster founded, PdScheduling cluster, RegionRequests requests) {
-        this.founded = founded;
+    public RegionWorkEndpoints(PdCluster bootstrap, PdScheduling cluster, RegionRequests requests) {
+        this.bootstrap = bootstrap;
         this.cluster = cluster;
         this.requests = requests;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .add("POST", "/regions/accelerate-schedule", this::accelerate)
                 .add("POST", "/regions/accelerate-schedule/batch", this::accelerateAll)
                 .add("POST", "/regions/scatter", this::scatter)
@@ -184,14 +184,17 @@ public final class RegionWorkEndpoints implements HttpEndpoints {
                         });
     }
 
-    /** Operators by their names. Those that scatter many regions answer with how many they were. */
+    /**
+     * Creates the operator that the body names. {@code scatter-regions} responds with the
+     * percentage of processed regions.
+     */
     private CompletionStage<HttpReply> operator(HttpCall call, List<String> variables) {
         Map<String, Object> body = JsonBody.object(call);
         if (!"scatter-regions".equals(body.get("name"))) {
             return requests.operator(OperatorBodies.parse(body))
                     .thenApply(started -> Replies.message(200, "The operator is created."));
         }
-        // PD wants the list even beside a range, which then counts alone.
+        // PD requires region_ids even if a key range is given, and then ignores it.
         if (Ids.ofList(body.get("region_ids")) == null) {
             throw new Refusal(RequestErrors.REGION_IDS);
         }

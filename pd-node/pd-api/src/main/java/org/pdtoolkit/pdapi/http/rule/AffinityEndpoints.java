@@ -27,7 +27,8 @@ import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Groups of regions that lie together: TiDB makes one for a table that asks for it.
+ * Endpoints for affinity groups, whose regions are kept on the same stores. TiDB creates a group
+ * for a table with the affinity option.
  *
  * <p>Thread: any; never blocks.
  */
@@ -37,24 +38,24 @@ public final class AffinityEndpoints implements HttpEndpoints {
     private static final String GROUPS = Router.V2_ROOT + "/affinity-groups";
     private static final String LIST = "affinity_groups";
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
 
     private final AffinityRequests requests;
 
-    public AffinityEndpoints(PdCluster founded, AffinityRequests requests) {
-        this.founded = founded;
+    public AffinityEndpoints(PdCluster bootstrap, AffinityRequests requests) {
+        this.bootstrap = bootstrap;
 
         this.requests = requests;
     }
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", GROUPS, V2Api.page(founded, this::some))
-                .add("POST", GROUPS, V2Api.page(founded, this::createOrDelete))
-                .add("PATCH", GROUPS, V2Api.page(founded, this::change))
-                .add("GET", GROUPS + "/{id}", V2Api.page(founded, this::one))
-                .add("PUT", GROUPS + "/{id}", V2Api.page(founded, this::place))
-                .add("DELETE", GROUPS + "/{id}", V2Api.page(founded, this::delete));
+        router.add("GET", GROUPS, V2Api.page(bootstrap, this::some))
+                .add("POST", GROUPS, V2Api.page(bootstrap, this::createOrDelete))
+                .add("PATCH", GROUPS, V2Api.page(bootstrap, this::change))
+                .add("GET", GROUPS + "/{id}", V2Api.page(bootstrap, this::one))
+                .add("PUT", GROUPS + "/{id}", V2Api.page(bootstrap, this::place))
+                .add("DELETE", GROUPS + "/{id}", V2Api.page(bootstrap, this::delete));
     }
 
     private static HttpReply tree(Object shown) {
@@ -147,7 +148,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
         return typed(V2Api.body(call, struct), struct, "", types);
     }
 
-    /** See {@link RuleBodies#typed}; refused as this API does it. */
+    /** Like {@link RuleBodies#typed}, but reports errors in the format of the v2 API. */
     private static Map<?, ?> typed(
             Object value, String struct, String inside, Map<String, String> types) {
         try {
@@ -181,7 +182,10 @@ public final class AffinityEndpoints implements HttpEndpoints {
         }
     }
 
-    /** Where Go's decoder gives up: at the first foreign sign, or at the end of what is left. */
+    /**
+     * Returns the offset that Go's base64 decoder reports: the first illegal character, or the
+     * start of the incomplete last group.
+     */
     private static int bad(String text) {
         for (int i = 0; i < text.length(); i++) {
             char sign = text.charAt(i);

@@ -29,7 +29,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 
-/** Labels of key ranges: the rules that put them there, and what a region has of them. */
+/** Endpoints that manage region label rules and show the labels of a region. */
 public final class LabelEndpoints implements HttpEndpoints {
     private static final String RULES = "/config/region-label/rules";
     private static final String RULE = "/config/region-label/rule";
@@ -44,23 +44,23 @@ public final class LabelEndpoints implements HttpEndpoints {
     private static final Map<String, String> PATCH =
             Map.of("sets", "[]*labeler.LabelRule", "deletes", "[]string");
 
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
     private final PdScheduling cluster;
     private final LabelRequests requests;
     private final LongSupplier unixMillis;
     private final Executor readers;
 
     /**
-     * @param readers renders lists of rules and labels
+     * @param readers the executor that renders lists of rules and labels
      */
     public LabelEndpoints(
-            PdCluster founded,
+            PdCluster bootstrap,
             PdScheduling cluster,
             LabelRequests requests,
             LongSupplier unixMillis,
             Executor readers) {
         this.readers = readers;
-        this.founded = founded;
+        this.bootstrap = bootstrap;
         this.cluster = cluster;
         this.requests = requests;
         this.unixMillis = unixMillis;
@@ -68,7 +68,7 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .add("GET", RULES, (call, v) -> shown(labels -> json(labels.all())))
                 .add("PATCH", RULES, this::patch)
                 .add("GET", RULES + "/ids", this::some)
@@ -116,7 +116,7 @@ public final class LabelEndpoints implements HttpEndpoints {
                 Replies.message(200, "Update region label rule successfully."));
     }
 
-    /** All of it or nothing. */
+    /** Deletes and sets several rules atomically. */
     private CompletionStage<HttpReply> patch(HttpCall call, List<String> variables) {
         Map<String, Object> body =
                 RuleBodies.typed(JsonBody.value(call), "labeler.LabelRulePatch", "", PATCH);

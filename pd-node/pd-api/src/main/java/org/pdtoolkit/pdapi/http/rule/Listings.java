@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Replies;
 
-/** Renders lists of up to hundreds of thousands of rules without holding up heartbeats. */
+/** Renders large lists of rules off the scheduling thread, so that heartbeats are not delayed. */
 final class Listings {
     private Listings() {}
 

@@ -13,8 +13,8 @@ import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleInput;
 
 /**
- * Bodies with placement rules. They are compared with the types that PD decodes them to, so that
- * nothing is passed over that was meant in earnest.
+ * Parses request bodies with placement rules. Fields are checked against the Go types that PD
+ * decodes them into, so that a value of the wrong type is rejected rather than ignored.
  */
 final class RuleBodies {
     private static final Map<String, String> RULE =
@@ -106,7 +106,7 @@ final class RuleBodies {
         return new RuleRequests.Bundle(group, rules);
     }
 
-    /** Each item of a list as one of the methods above reads it. */
+    /** Parses each item of a list with the given function. */
     static List<Map<?, ?>> each(List<?> body, Function<Object, ? extends Map<?, ?>> item) {
         List<Map<?, ?>> items = new ArrayList<>();
         body.forEach(one -> items.add(item.apply(one)));
@@ -114,16 +114,17 @@ final class RuleBodies {
     }
 
     /**
-     * The fields of a struct. Clients may write their names in any case.
+     * Returns the fields of a JSON object after checking their types. Field names are
+     * case-insensitive, as in Go.
      *
-     * @param struct the type in PD, with its package
-     * @param inside the fields around it, each with a dot behind it
-     * @param types of its fields; others may be anything
+     * @param struct the qualified name of PD's Go type, for error messages
+     * @param inside the path of the enclosing fields, each followed by a dot
+     * @param types the Go type by field name; other fields are not checked
      */
     static Map<String, Object> typed(
             Object body, String struct, String inside, Map<String, String> types) {
         Map<String, Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        // First the names as PD writes them, which stay when others come.
+        // Insert PD's spelling first, so that it remains the key when the client uses another case.
         types.keySet().forEach(name -> fields.put(name, null));
         fields.putAll(JsonBody.object(body, "Go value of type " + struct));
         String name = struct.substring(struct.indexOf('.') + 1);

@@ -34,26 +34,26 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** Placement rules, alone, by group and as bundles of a group with its rules. */
+/** Endpoints for placement rules, rule groups and bundles (a group with its rules). */
 public final class RuleEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster bootstrap;
 
     private final RuleRequests requests;
     private final Executor readers;
 
     /**
-     * @param readers renders lists of rules
+     * @param readers the executor that renders lists of rules
      */
-    public RuleEndpoints(PdCluster founded, RuleRequests requests, Executor readers) {
+    public RuleEndpoints(PdCluster bootstrap, RuleRequests requests, Executor readers) {
         this.readers = readers;
-        this.founded = founded;
+        this.bootstrap = bootstrap;
 
         this.requests = requests;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, bootstrap)
                 .add("GET", "/config/rules", (call, v) -> listed(rules -> rules(rules.all())))
                 .add("POST", "/config/rules", ruled(this::setAll))
                 .add("POST", "/config/rules/batch", ruled(this::batch))
@@ -75,10 +75,10 @@ public final class RuleEndpoints implements HttpEndpoints {
                 .add("DELETE", "/config/placement-rule/{group}", ruled(this::deleteBundles));
     }
 
-    /** A page that looks at the request only where placement rules are on. */
-    private HttpEndpoint ruled(HttpEndpoint page) {
+    /** Wraps an endpoint so that the request is parsed only if placement rules are enabled. */
+    private HttpEndpoint ruled(HttpEndpoint endpoint) {
         return (call, variables) ->
-                requests.rules().thenCompose(rules -> page.answer(call, variables));
+                requests.rules().thenCompose(rules -> endpoint.answer(call, variables));
     }
 
     private CompletionStage<HttpReply> shown(Function<RuleSet, Object> view) {

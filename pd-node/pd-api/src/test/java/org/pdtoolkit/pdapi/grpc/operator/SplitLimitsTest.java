@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 
-/** Requests for splits that the leader refuses. */
+/** Tests split requests that the PD leader rejects. */
 class SplitLimitsTest {
     private static final String REGION =
             "region { id: 2 region_epoch { conf_ver: 1 version: 1 } peers { id: 3 store_id: 1 } } ";

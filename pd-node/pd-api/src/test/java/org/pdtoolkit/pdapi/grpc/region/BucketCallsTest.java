@@ -26,7 +26,7 @@ import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Buckets from a store's report to a client's region lookup. */
+/** Tests that the buckets a store reports are returned by region lookups. */
 class BucketCallsTest {
     private static final String BUCKETS =
             "buckets { region_id: 2 version: 7 keys: \"a\" keys: \"g\" keys: \"m\" }";

@@ -54,7 +54,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.wire.JsonTree;
 
-/** Bad scheduler settings and operator arguments, in requests and in stored records. */
+/** Tests invalid scheduler settings and operator arguments, in requests and in stored records. */
 class SchedulerInputTest {
     private static final List<String> HOSTILE =
             List.of(
@@ -118,7 +118,8 @@ class SchedulerInputTest {
                             .reported(true)
                             .build());
         }
-        // The scheduler records first, so that every scheduler starts with its own.
+        // Load the scheduler records first, so that every scheduler starts with its stored
+        // configuration.
         new TreeMap<>(records).descendingMap().forEach(cluster::with);
         router = new Router();
         new RegionWorkEndpoints(placement, cluster, new RegionRequests(cluster, timer))
@@ -166,7 +167,10 @@ class SchedulerInputTest {
                 .toList();
     }
 
-    /** Without a listener for failures, an exception of a scheduler fails the test. */
+    /**
+     * Runs the schedulers. No failure listener is set, so an exception in a scheduler fails the
+     * test.
+     */
     private void schedule() {
         state().stores().all().forEach(store -> store.heartbeat(store.stats(), state().now()));
         cluster.scheduling.tick(state().now() + 6_000, () -> false);
@@ -215,7 +219,7 @@ class SchedulerInputTest {
                 assertEquals(List.of(), invalidRecords(), input);
                 assertDoesNotThrow(this::schedule, input);
 
-                // The same value in a record that an earlier version has written.
+                // Store the same value in a record, as an earlier version could have done.
                 Map<String, Object> edited = new TreeMap<>(config);
                 edited.put(setting, "VALUE");
                 Map<String, Bytes> stored = new TreeMap<>(initial);

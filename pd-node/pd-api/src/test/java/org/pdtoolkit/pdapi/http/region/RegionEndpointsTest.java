@@ -33,7 +33,7 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionDetails;
 
-/** Lists of regions: what is in them, and in which order. */
+/** Tests the content and order of region lists. */
 class RegionEndpointsTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final String REST =
@@ -78,7 +78,7 @@ class RegionEndpointsTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    /** Peers are on stores 1 and 2. */
+    /** Sends a heartbeat for a region with peers on stores 1 and 2. */
     private void report(
             long id, String start, String end, long leads, PeerRole first, RegionDetails details) {
         List<Peer> peers =
@@ -146,7 +146,7 @@ class RegionEndpointsTest {
         return text.toString();
     }
 
-    /** Of the regions in an answer. */
+    /** Returns the ids of the regions in a response. */
     private String ids(String path) {
         return Pattern.compile("\"id\":(\\d+),\"start_key\"")
                 .matcher(answer(path))

@@ -25,7 +25,7 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
-/** Groups of regions that lie together; most answers are recorded ones of PD. */
+/** Tests the affinity group endpoints. Most expected responses were recorded from PD. */
 class AffinityEndpointsTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final String NEW =

@@ -24,7 +24,10 @@ import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
-/** Costs are measured in allocated bytes, which do not depend on the speed of the machine. */
+/**
+ * Checks that rule changes scale. Cost is measured in allocated bytes, which do not depend on
+ * machine speed.
+ */
 class RuleCostTest {
     private static final int FEW = 100;
     private static final int MANY = 1_000;
@@ -61,7 +64,8 @@ class RuleCostTest {
                 String path = "v1/config/placement-rule?partial=true";
                 pd.call("POST", path, "[" + join(from, until, this::bundle) + "]");
             } else if (this == AFFINITY_GROUPS) {
-                // Not as JSON: the ids are field names, and Jackson's cache of those would count.
+                // Bypass JSON: the ids are field names, so Jackson's name cache would add to the
+                // cost.
                 Map<String, List<KeySpan>> groups = new TreeMap<>();
                 for (int i = from; i < until; i++) {
                     groups.put("a" + i, List.of(RuleFixture.span(i, i + 1)));
@@ -85,7 +89,10 @@ class RuleCostTest {
         return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
-    /** Returns the cost of each item in one large request, and that of one more on its own. */
+    /**
+     * Returns the cost per item of one large request, and the cost of adding one more item
+     * afterwards.
+     */
     private static long[] costs(Load load, int count) {
         RuleFixture pd = new RuleFixture();
         long all = allocated(() -> load.add(pd, 0, count));
@@ -98,7 +105,7 @@ class RuleCostTest {
         return new long[] {all / count, oneMore};
     }
 
-    /** Includes what the patrol does after a change. */
+    /** Adds one item, including the patrol work that follows a change. */
     private static void addOne(RuleFixture pd, Load load, int number) {
         RuleSet rules = pd.cluster.rules();
         RegionLabels labels = pd.cluster.labels();

@@ -28,8 +28,8 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * The endpoints and record readers of rules, label rules and affinity groups, on the calling
- * thread. JSON is written with single quotes.
+ * Runs the endpoints and record readers for rules, label rules and affinity groups on the calling
+ * thread. Tests write JSON with single quotes.
  */
 final class RuleFixture {
     static final long NOW = 1_700_000_000_000L;
@@ -93,7 +93,7 @@ final class RuleFixture {
     }
 
     /**
-     * @param more further fields, each with a comma before it
+     * @param more additional JSON fields, each preceded by a comma
      */
     static String rule(String id, String range, String more) {
         return "{'group_id':'g','id':'" + id + "','role':'learner','count':1," + range + more + "}";

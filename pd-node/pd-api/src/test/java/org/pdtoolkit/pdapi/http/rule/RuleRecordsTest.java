@@ -36,7 +36,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 
-/** Limits on rules, and stored records that are invalid or exceed those limits. */
+/** Tests the limits on rules, and stored records that are invalid or exceed those limits. */
 class RuleRecordsTest {
     private static final String RULE = "rules/67-78";
     private static final String DEFAULT_RULE = "rules/7064-64656661756c74";
