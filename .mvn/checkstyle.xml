@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Only what the formatter cannot see; the sizes are the project's bounds (README, "How the code is kept"). -->
+<!-- Checks that the formatter does not cover. See "Checks" in pd-node/docs/CONTRIBUTING.md. -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>
   <module name="FileLength">

@@ -1,7 +1,7 @@
-# Shared by the scripts of this folder; sourced, never run. Bash 4, no tool beyond coreutils.
+# Functions shared by the scripts. Source this file; do not run it. Needs Bash 4 and coreutils.
 # shellcheck shell=bash disable=SC2034
 
-# Folder of the project. A script may be reached through a symbolic link from anywhere.
+# The project root. A script may be started through a symbolic link from any directory.
 root=${BASH_SOURCE[0]}
 [[ $root == /* && $root != */../* && ! -L $root ]] || root="$(readlink -f "$root")"
 root="${root%/scripts/lib.sh}"
@@ -13,7 +13,7 @@ drill_main=org.pdtoolkit.tools.training.Drill
 # Enough for the JVM to know the way of a request by heart.
 drill_requests=20000
 
-# Ends the script: fail EXIT_CODE LINE...
+# Prints the lines to stderr and exits: fail EXIT_CODE LINE...
 fail() {
     local code=$1
     shift
@@ -21,9 +21,10 @@ fail() {
     exit "$code"
 }
 
-# Sets java to the launcher of JAVA_HOME, or of the path, java_major to its version, and java_build
-# to what tells it from every other JVM: find_java PROGRAM [ARCHIVE]. The archive names the JVM that
-# made it; where that is the one, no process is needed to find out what it is.
+# Sets java to the launcher in JAVA_HOME or PATH, java_major to its major version, and java_build to
+# a string that identifies this JVM: find_java PROGRAM [ARCHIVE].
+# ARCHIVE.for names the JVM that created the archive. If that JVM is in use, no subprocess is needed
+# to resolve its path.
 find_java() {
     local real='' line
     if [[ -r ${2:-}.for ]]; then
@@ -33,10 +34,10 @@ find_java() {
         java="$JAVA_HOME/bin/java"
         [[ -x $java ]] || fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
     else
-        hash java 2>/dev/null || fail 2 "$1: found no java; install a JDK 17 or newer, or set JAVA_HOME"
+        hash java 2>/dev/null || fail 2 "$1: java not found; install a JDK 17 or newer, or set JAVA_HOME"
         java=${BASH_CMDS[java]}
     fi
-    # The release file says the version without the price of starting a JVM.
+    # Read the version from the release file, which is faster than starting a JVM.
     java_major=17
     [[ $java -ef $real ]] || real="$(readlink -f "$java")"
     java_build=$real
@@ -52,14 +53,15 @@ find_java() {
     ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
 }
 
-# Jars get this time of change: an archive is good for jars of one time and size, and a copy made
-# without -p has another.
+# The modification time set on all jars. A class-data archive is valid only for jars with the
+# recorded time and size, and cp without -p changes the time.
 jar_time=1577836800
 
-# Sets class_path to the jars of a distribution, always in the same order: the class-data archive is
-# good for exactly one class path. The project's own come first, as every jar before the one with the
-# class or file that is wanted is opened. Where the system allows it that names an open folder, not a place,
-# so that the archive stays good when the distribution is copied or packaged.
+# Sets class_path to the jars of a distribution, always in the same order, because a class-data
+# archive is valid for exactly one class path. The project's jars come first, because a lookup opens
+# every jar before the one that has the class or resource.
+# Where /proc exists, the class path refers to the directory by file descriptor, so the archive
+# stays valid when the distribution is copied or packaged.
 find_class_path() {
     local dist=$1 jar
     local LC_ALL=C
@@ -76,44 +78,44 @@ find_class_path() {
     class_path_jar=$jar
 }
 
-# Whether the jars of the distribution in class_path have the time that its archive knows. Copies are
-# newer than the shell, which spares asking for the very time.
-jars_are_dated() {
+# Succeeds if the jars in class_path have jar_time, and tries to set that time otherwise. A copied
+# jar is newer than the bash binary, so an older jar needs no call of stat.
+ensure_jar_times() {
     [[ $class_path_jar -ot $BASH ]] ||
-        [[ $(stat -c %Y "$class_path_jar" 2>/dev/null) == "$jar_time" ]] || date_jars 2>/dev/null
+        [[ $(stat -c %Y "$class_path_jar" 2>/dev/null) == "$jar_time" ]] || set_jar_times 2>/dev/null
 }
 
-date_jars() { touch -d "@$jar_time" "${class_path_jar%/*}"/*.jar; }
+set_jar_times() { touch -d "@$jar_time" "${class_path_jar%/*}"/*.jar; }
 
-# Sets jvm_flags to what pd-node runs with. PD_NODE_JAVA_OPTS replaces heap and collector and may
-# add anything else. Compiling only what runs five times as often as usual halves the price of a
-# start; what every request passes through is compiled early all the same, since a timestamp costs ten
-# times as much before.
+# Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
+# flags and may add others.
+# Five times higher compile thresholds halve the CPU cost of startup. The request path is still
+# compiled early, because a timestamp costs ten times as much until it is compiled.
 find_node_flags() {
     local dist=$1 path pages=''
-    # The other members wait 0.7 seconds for a leader that is silent. With a million regions a full
-    # collection of the parallel collector takes longer; G1 needs none, and keeps its pauses near 0.1.
-    # Left to itself it would take half as much memory again.
+    # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of
+    # the parallel collector takes longer than that. G1 needs no full collection and keeps its
+    # pauses near 0.1 seconds. With its default tuning, G1 would use 50% more memory.
     local defaults="-XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:GCTimeRatio=4"
     # The heap may grow to half the memory of the machine or container. Compressed references cap it
     # near 30 GiB; the node's estimates of its memory assume them.
     defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
     defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
-    # Large pages shorten the median time for a timestamp, for 30 MB more of memory. A JVM that cannot
-    # have them says so aloud.
+    # Huge pages reduce the median TSO latency and cost 30 MB of memory. Request them only if they
+    # are available, because the JVM prints a warning otherwise.
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
         defaults+=' -XX:+UseTransparentHugePages'
     fi
     read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=5 ${PD_NODE_JAVA_OPTS:-$defaults}"
-    # The loops that read jars at the start are not worth the optimising compiler.
+    # Keep the optimising compiler from compiling the loops that read jars at startup.
     jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
     jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dfile.encoding=UTF-8)
-    # Else Netty watches one buffer in 128 for leaks, at the price of two stack traces each.
+    # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
-    # Newer ones also keep how often the methods ran, and compile the right ones at once.
+    # The AOT cache of newer JVMs also holds method profiles, so hot methods are compiled at once.
     if ((java_major >= 24)); then
         add_common_flags "$dist/pd-node.jsa" AOTCache
     else
@@ -121,14 +123,14 @@ find_node_flags() {
     fi
 }
 
-# Sets jvm_flags to what pdctl runs with: made to start quickly. Only G1 maps the objects of an
-# archive as they are. An archive that is mapped where it was made for needs no corrections, which
-# take longer than the command. What runs a few times is not worth compiling.
+# Sets jvm_flags to the JVM flags of pdctl, which are tuned for startup time. Only G1 maps archived
+# heap objects directly. The archive is mapped at its original address, because relocating it takes
+# longer than the command. Methods that run only a few times are not compiled.
 find_ctl_flags() {
     jvm_flags=(-Xmx256m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
-    # Newer ones also keep how the classes are tied to one another, which takes as long as loading.
+    # The AOT cache of newer JVMs also holds linked classes. Linking takes as long as loading.
     if ((java_major >= 24)); then
         add_common_flags "$1/pdctl.jsa" AOTCache
     else
@@ -136,24 +138,24 @@ find_ctl_flags() {
     fi
 }
 
-# Adds to jvm_flags what both programs run with: add_common_flags ARCHIVE [FLAG_THAT_NAMES_IT].
+# Adds the flags that both programs use to jvm_flags: add_common_flags ARCHIVE [ARCHIVE_FLAG].
 add_common_flags() {
     local archive=$1 flag=${2:-SharedArchiveFile} made_for=''
-    # A JVM reads its arguments and names of files in the locale, and repeats the system's messages
-    # in its language.
+    # The locale determines how the JVM decodes arguments and file names, and the language of
+    # operating system error messages.
     { export LC_ALL=C.UTF-8; } 2>/dev/null
     unset LANGUAGE
-    # An archive of other jars is passed over, without a word on standard output.
+    # Keep warnings about a mismatched archive off standard output.
     jvm_flags+=(-Xlog:disable '-Xlog:all=error,cds*=off:stderr')
-    # A JVM that has to pass over an archive may leave out its own too and start slower than with
-    # none; so it is not offered the archive of another JVM or of other jars.
+    # Pass the archive only if it was created for this JVM and these jars. A JVM that rejects an
+    # archive may skip its default archive too, and then starts more slowly.
     if [[ -r $archive && -r $archive.for ]]; then
         IFS= read -r made_for <"$archive.for" || true
-        if [[ $made_for == "$java_build $class_path" ]] && jars_are_dated; then
+        if [[ $made_for == "$java_build $class_path" ]] && ensure_jar_times; then
             jvm_flags+=("-XX:$flag=$archive")
         fi
     fi
-    # Netty and JLine call native code, which newer versions announce with a warning.
+    # Netty and JLine call native code. Newer JVMs print a warning unless that is enabled.
     if ((java_major >= 22)); then
         jvm_flags+=(--enable-native-access=ALL-UNNAMED)
     fi
@@ -162,12 +164,12 @@ add_common_flags() {
     fi
 }
 
-# Sets status to the answer of GET PORT PATH on loopback, or to 000. Bash alone; at most 2 seconds.
+# Sends a GET request on loopback and sets status to the HTTP status, or to 000 if there is no
+# response within 2 seconds: http_status PORT PATH. Uses only Bash builtins.
 http_status() {
     local port=$1 path=$2 connection line=''
     status=000
-    # The port is below the range that the system takes for outgoing connections, so that this
-    # cannot connect to itself.
+    # The port is below the ephemeral range, so the socket cannot connect to itself.
     if { exec {connection}<>"/dev/tcp/127.0.0.1/$port"; } 2>/dev/null; then
         { printf 'GET %s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nConnection: close\r\n\r\n' \
             "$path" "$port" >&"$connection"; } 2>/dev/null || true
@@ -178,20 +180,20 @@ http_status() {
     fi
 }
 
-# Prints the whole answer to GET PORT PATH on loopback, or fails. Bash itself reads a socket byte by
-# byte, which takes seconds for a page of metrics.
-http_page() (
+# Prints the whole response to a GET request on loopback, or fails: http_get PORT PATH.
+# Uses cat, because Bash reads a socket byte by byte, which takes seconds for /metrics.
+http_get() (
     exec 2>/dev/null {connection}<>"/dev/tcp/127.0.0.1/$1" || exit 1
     printf 'GET %s HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n' "$2" >&"$connection"
     timeout 30 cat <&"$connection"
 )
 
-# Sets status and reply to the answer of POST PORT PATH BODY on loopback, the body being JSON.
+# Posts a JSON body on loopback and sets status and reply: http_post PORT PATH BODY.
 http_post() {
     local connection line=''
     reply='' status=000
     { exec {connection}<>"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null || return 0
-    # A server may refuse and hang up before it has all of the request; that must not end the script.
+    # The server may reject the request and close the connection early. Ignore the SIGPIPE.
     (
         trap '' PIPE
         printf 'POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n%s\r\n%s\r\n\r\n%s' \
@@ -203,7 +205,7 @@ http_post() {
     exec {connection}>&-
 }
 
-# Whether something accepts connections on a port of loopback.
+# Succeeds if a loopback port accepts connections.
 port_is_taken() {
     local connection
     if { exec {connection}<>"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null; then
@@ -213,7 +215,7 @@ port_is_taken() {
     return 1
 }
 
-# Whether a process has ended. It stays visible until its parent asks for it, for ever in some containers.
+# Succeeds if a process has exited. Zombies count as exited: some containers never reap them.
 is_gone() {
     local state
     if read -r state 2>/dev/null <"/proc/$1/stat"; then
@@ -223,7 +225,7 @@ is_gone() {
     fi
 }
 
-# Waits until a process is gone: wait_gone PID SECONDS.
+# Waits until a process has exited: wait_gone PID SECONDS.
 wait_gone() {
     local tenth
     for ((tenth = 0; tenth < $2 * 10; tenth++)); do
@@ -233,9 +235,9 @@ wait_gone() {
     return 1
 }
 
-# Makes the class-data archives of two distributions from the classes that a short run of a real cluster
-# and a real pdctl loads: make_archives NODE_DIST CTL_DIST. An archive only makes starting faster;
-# without one, everything works.
+# Creates the class-data archives of both distributions from the classes that a short training run
+# of a cluster and of pdctl loads: make_archives NODE_DIST CTL_DIST.
+# The archives only speed up startup. Both programs work without them.
 make_archives() {
     local node=$1 ctl=$2 port attempt pid pids=() leader
     local work="$node/training"
@@ -247,27 +249,27 @@ make_archives() {
         port_is_taken "$port" || port_is_taken $((port + 1)) ||
             port_is_taken $((port + 2)) || port_is_taken $((port + 3)) || break
     done
-    find_class_path "$node" && date_jars || return 1
+    find_class_path "$node" && set_jar_times || return 1
     PD_NODE_JAVA_OPTS='-XX:+UseParallelGC -Xmx256m' find_node_flags "$node"
-    # Only newer JVMs keep what their compilers have learnt.
+    # Only newer JVMs archive method profiles, so older ones need no optimising compiler here.
     ((java_major >= 24)) || jvm_flags+=(-XX:TieredStopAtLevel=1)
-    start_trainee "$work" "$port" 1
+    start_training_member "$work" "$port" 1
     if ((java_major >= 24)); then
         jvm_flags+=(-XX:AOTMode=record "-XX:AOTConfiguration=$work/pd-node.classes")
     else
         jvm_flags+=(-Xshare:off "-XX:DumpLoadedClassList=$work/pd-node.classes")
     fi
-    start_trainee "$work" "$port" 0
-    # So the first change of leaders finds its classes ready, on either side.
+    start_training_member "$work" "$port" 0
+    # Transfer leadership both ways, so the archive has the classes for stepping up and down.
     for leader in pd0 pd1 pd0; do
-        lead_training "$port" "$leader" || break
+        transfer_training_leader "$port" "$leader" || break
     done
     http_status "$port" /metrics
     if ((java_major >= 24)); then
         "$java" -XX:TieredStopAtLevel=1 -cp "$class_path" "$drill_main" "http://127.0.0.1:$port" \
             "$drill_requests" >"$work/drill.log" 2>&1 || true
     fi
-    if find_class_path "$ctl" && date_jars; then
+    if find_class_path "$ctl" && set_jar_times; then
         find_ctl_flags "$ctl"
         list_ctl_classes "$work" "http://127.0.0.1:$port"
     fi
@@ -276,15 +278,15 @@ make_archives() {
     { kill -KILL "${pids[@]}" || true; wait "${pids[@]}" || true; } 2>/dev/null
     dump_archive "$work" "$ctl/pdctl.jsa" "${jvm_flags[@]}" &
     pid=$!
-    # G1 writes the objects of the start down too; every collector can read them.
-    # It has to know of the same modules as the JVM that uses it, hence the node's flags.
+    # With G1 the dump includes the heap objects of startup, which every collector can load. Use the
+    # node's flags, because the dump needs the same modules as the JVM that loads it.
     (
         find_class_path "$node"
         PD_NODE_JAVA_OPTS='-XX:+UseG1GC -Xmx512m' find_node_flags "$node"
         dump_archive "$work" "$node/pd-node.jsa" "${jvm_flags[@]}"
     ) || true
     wait "$pid" || true
-    # The logs stay when the run went wrong, for whoever wonders about slow starts.
+    # Keep the logs of a failed run, to help diagnose slow startup.
     if [[ $status == 200 && -s $node/pd-node.jsa && -s $ctl/pdctl.jsa ]]; then
         rm -rf "$work"
     else
@@ -292,8 +294,9 @@ make_archives() {
     fi
 }
 
-# Starts member 0 or 1 of the training cluster and adds it to pids: start_trainee WORK FIRST_PORT NUMBER.
-start_trainee() {
+# Starts member 0 or 1 of the training cluster and adds it to pids:
+# start_training_member WORK FIRST_PORT NUMBER.
+start_training_member() {
     local host=http://127.0.0.1 own=$(($2 + 2 * $3))
     "$java" "${jvm_flags[@]}" -cp "$class_path" "$node_main" --name "pd$3" --data-dir "$1/data$3" \
         --client-urls "$host:$own" --peer-urls "$host:$((own + 1))" \
@@ -301,20 +304,20 @@ start_trainee() {
     pids+=("$!")
 }
 
-# Makes a member leader of the training cluster: lead_training PORT NAME.
-lead_training() {
-    # Busy machines need long, and would need the archive most.
+# Makes a member the leader of the training cluster: transfer_training_leader PORT NAME.
+transfer_training_leader() {
+    # The timeout is long because busy machines benefit most from the archive.
     local deadline=$((SECONDS + 120))
-    until [[ $(http_page "$1" /pd/api/v1/leader) == *"\"$2\""* ]]; do
+    until [[ $(http_get "$1" /pd/api/v1/leader) == *"\"$2\""* ]]; do
         ((SECONDS < deadline)) && kill -0 "${pids[0]}" && kill -0 "${pids[1]}" || return 1
         http_post "$1" "/pd/api/v1/leader/transfer/$2" ''
         sleep 0.1
     done 2>/dev/null
-    # A follower turns to a new leader for its regions within a second.
+    # A follower starts to sync regions from a new leader within a second.
     [[ $2 == pd0 ]] || sleep 1.5
 }
 
-# Writes the archive of the classes that WORK lists, and notes what it is good for:
+# Creates an archive from the class list in WORK, and records its JVM and class path in ARCHIVE.for:
 # dump_archive WORK ARCHIVE JVM_FLAG...
 dump_archive() {
     local work=$1 archive=$2 name=${2##*/}
@@ -326,22 +329,23 @@ dump_archive() {
         make=(-XX:AOTMode=create "-XX:AOTConfiguration=$work/${name%.jsa}.classes"
             "-XX:AOTCache=$work/$name")
     fi
-    # Half an archive would crash the next JVM, so it appears when it is whole.
+    # A partial archive would crash the next JVM, so move it into place only when it is complete.
     "$java" "$@" "${make[@]}" -cp "$class_path" >"$work/$name.log" 2>&1 || return 1
     [[ -s $work/$name ]] || return 1
     printf '%s %s\n' "$java_build" "$class_path" >"$archive.for" && mv -f "$work/$name" "$archive"
 }
 
-# Lists the classes of a pdctl that runs what people run most, and of one whose command fails:
-# list_ctl_classes WORK URL. Without a server most of them are loaded all the same. gc-state calls by
-# gRPC, for which the node has classes that it needs as soon as a client comes.
+# Records the classes that pdctl loads for the most common commands and for a failing one:
+# list_ctl_classes WORK URL.
+# Most of them are loaded even without a server. gc-state uses gRPC, so the node also loads the
+# classes that it needs for its first client.
 list_ctl_classes() {
     local record=(-Xshare:off "-XX:DumpLoadedClassList=$1/pdctl.classes")
     local lines=(member 'member -o json' 'member -o table' 'member leader show' health ping 'tso 1'
         store region 'config show' 'gc-state all')
     if ((java_major >= 24)); then
-        # All that is in the cache of a newer JVM is loaded at each start, so that only the commands
-        # that must be quick belong into it.
+        # A newer JVM loads the whole AOT cache at every start, so record only the commands that
+        # must be fast.
         record=(-XX:AOTMode=record "-XX:AOTConfiguration=$1/pdctl.classes")
     else
         lines+=('health -o table' 'region --jq .count' version help 'member --help' 'store 1'

@@ -6,11 +6,12 @@ tikv_stores_max=9
 tikv_port() { printf '%s' $(($(client_port "$1") + 2)); }
 tikv_status_port() { printf '%s' $(($(client_port "$1") + 3)); }
 
-# Applies the defaults for --tikv and rejects conflicting options: settle_tikv PATH_IN_SETTINGS.
-settle_tikv() {
+# Applies the defaults for --tikv and rejects conflicting options:
+# resolve_tikv_settings PATH_IN_SETTINGS.
+resolve_tikv_settings() {
     if [[ -z $1 && -e $dir/stores/log ]]; then
         fail 2 "playground: $dir has simulated stores, which TiKV cannot join." \
-            "Choose another --dir, or stop the playground and remove the folder."
+            "Choose another --dir, or stop the playground and delete the directory."
     fi
     [[ -z $regions ]] || usage_error "--regions is for simulated stores; TiKV starts with one region"
     stores=${stores:-3}
@@ -28,13 +29,13 @@ check_tikv() {
     [[ $tikv == /* ]] || tikv="$PWD/${tikv#./}"
 }
 
-# Sets idle_tikv to the numbers of the stores that are not running.
-find_idle_tikv() {
+# Sets stopped_tikv to the numbers of the stores that are not running.
+find_stopped_tikv() {
     local i
-    idle_tikv=()
+    stopped_tikv=()
     for ((i = 1; i <= stores; i++)); do
         find_pid "tikv$i"
-        [[ -n $pid ]] || idle_tikv+=("$i")
+        [[ -n $pid ]] || stopped_tikv+=("$i")
     done
 }
 
@@ -61,7 +62,7 @@ explain_tikv_exit() {
 wait_tikv() {
     local begun=$SECONDS next=$((SECONDS + progress_seconds)) i starting
     while ((SECONDS - begun < ready_seconds)); do
-        heed_break
+        exit_if_interrupted
         starting=''
         for i in "$@"; do
             find_pid "tikv$i"
@@ -79,7 +80,7 @@ wait_tikv() {
         fi
         sleep 0.2
     done
-    say "not ready within $ready_seconds s, still running:$starting"
+    say "TiKV is not ready after $ready_seconds s; still starting:$starting"
     return 1
 }
 
@@ -93,28 +94,28 @@ print_tikv_status() {
     done
 }
 
-# Kills or starts one store: steer_tikv stop|start HOW_TO_WATCH.
-steer_tikv() {
+# Kills or starts one store: control_tikv stop|start HOW_TO_WATCH.
+control_tikv() {
     local wanted=$1 watch=$2 name="tikv$store"
     local shown="$name (127.0.0.1:$(tikv_port "$store"))"
-    [[ $wanted == stop ]] || lock_folder
+    [[ $wanted == stop ]] || lock_directory
     find_pid "$name"
     if [[ $wanted == stop && -z $pid ]]; then
-        say "$name is stopped already; --start-store $store brings it back"
+        say "$name is already stopped; --start-store $store restarts it"
     elif [[ $wanted == start && -n $pid ]]; then
-        say "$name runs already; --stop-store $store stops it"
+        say "$name is already running; --stop-store $store stops it"
     elif [[ $wanted == stop ]]; then
         kill -KILL "$pid"
-        wait_gone "$pid" "$stop_seconds" || fail 1 "playground: $name (pid $pid) still runs after kill -9"
+        wait_gone "$pid" "$stop_seconds" || fail 1 "playground: $name (pid $pid) is still running after kill -9"
         rm -f "$dir/$name/pid"
-        say "killed $shown; $watch how the others take its leaders over"
+        say "killed $shown; $watch its leaders moving to other stores"
     else
         print_status >/dev/null ||
-            fail 1 "playground: no member runs in $dir; start the playground with --detach first"
+            fail 1 "playground: no member is running in $dir; start the playground with --detach first"
         check_tikv
         check_ports "$name"
         start_tikv "$store"
         wait_tikv "$store" || exit 1
-        say "started $shown; $watch how it gets leaders again"
+        say "started $shown; $watch leaders moving back to it"
     fi
 }

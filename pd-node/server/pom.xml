@@ -104,7 +104,7 @@
 
   <build>
     <plugins>
-      <!-- target/dist is what scripts/build hands out: this module's jar beside all it runs with. -->
+      <!-- scripts/build distributes target/dist: this module's jar and its runtime dependencies. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -102,20 +102,20 @@ class PlaygroundScriptTest {
         Said stop = playground("--stop-store", "2");
         assertEquals(0, stop.exit(), stop.text());
         assertTrue(
-                stop.text().startsWith("playground: simulated-store-2 has lost its power"),
+                stop.text().startsWith("playground: simulated-store-2 has stopped; "),
                 stop.text());
         assertTrue(stop.text().contains("pdctl -u http://127.0.0.1:23001 watch "), stop.text());
         assertEquals(1, stop.text().lines().count());
         assertTrue(Files.exists(stopped));
         Said again = playground("--stop-store=2");
-        assertTrue(again.text().contains("simulated-store-2 is stopped already"), again.text());
+        assertTrue(again.text().contains("simulated-store-2 is already stopped"), again.text());
 
         Said start = playground("--start-store", "2");
         assertEquals(0, start.exit(), start.text());
-        assertTrue(start.text().contains("simulated-store-2 is coming back; "), start.text());
+        assertTrue(start.text().contains("simulated-store-2 is restarting; "), start.text());
         assertFalse(Files.exists(stopped));
         Said twice = playground("--start-store", "2");
-        assertTrue(twice.text().contains("simulated-store-2 runs already"), twice.text());
+        assertTrue(twice.text().contains("simulated-store-2 is already running"), twice.text());
     }
 
     /** A process has no command line for a moment whenever it becomes another program. */
@@ -200,7 +200,7 @@ class PlaygroundScriptTest {
 
         assertEquals(1, start.exit(), start.text());
         assertTrue(start.text().contains("this PD has real stores\n"), start.text());
-        assertTrue(start.text().contains("the simulated stores have ended"), start.text());
+        assertTrue(start.text().contains("the simulated stores have exited"), start.text());
     }
 
     @Test
@@ -271,14 +271,14 @@ class PlaygroundScriptTest {
                         + " --addr 127.0.0.1:%d --status-addr 127.0.0.1:%d"
                                 .formatted(basePort + 2, basePort + 3),
                 tikvLog().get(0));
-        assertSaid(0, "tikv1 runs already", playground("--start-store=1"));
+        assertSaid(0, "tikv1 is already running", playground("--start-store=1"));
 
         long first = pid("tikv1");
         assertSaid(0, "killed tikv1", playground("--stop-store=1"));
         assertEquals("", command(first));
         status.stop(0);
         assertSaid(0, (basePort + 3) + "  not running", playground("--status"));
-        assertSaid(0, "tikv1 is stopped already", playground("--stop-store=1"));
+        assertSaid(0, "tikv1 is already stopped", playground("--stop-store=1"));
 
         Files.writeString(directory.resolve("tikv.toml"), "# edited\n");
         starting = begin("--start-store=1");
@@ -289,7 +289,7 @@ class PlaygroundScriptTest {
         long second = pid("tikv1");
         assertSaid(0, "stopped tikv1 pd1", playground("--stop"));
         assertEquals("", command(second));
-        assertSaid(1, "no member runs", playground("--start-store=1"));
+        assertSaid(1, "no member is running", playground("--start-store=1"));
     }
 
     /** Opens the status port of tikv1 when it has been started that many times. */
