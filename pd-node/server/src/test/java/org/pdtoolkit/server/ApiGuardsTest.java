@@ -28,8 +28,8 @@ import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.server.GuardedNode.Response;
 
 /**
- * Holds every RPC and HTTP route of a real node against authentication, the quota and the size
- * limit. {@code api-guards.txt} has the rows and explains its columns.
+ * Checks that every RPC and HTTP route of a real node enforces authentication, the quota and the
+ * size limit. {@code api-guards.txt} has the rows and explains its columns.
  */
 @Timeout(300)
 class ApiGuardsTest {
@@ -47,6 +47,8 @@ class ApiGuardsTest {
     private final List<String> wrong = new ArrayList<>();
 
     /**
+     * A row of {@code api-guards.txt}.
+     *
      * @param endpoint an RPC, or a method and a target whose placeholders hold example values
      */
     private record Row(String auth, String full, String endpoint, String request) {
@@ -114,7 +116,7 @@ class ApiGuardsTest {
                     .matcher(RawHttp.get(node.address(), "/metrics").body())
                     .results()
                     .forEach(rpc -> served.add(rpc.group(2) + "/" + rpc.group(1)));
-            // PdNodeTest holds these against the router.
+            // PdNodeTest checks that these routes match the router.
             ApiRoute.all()
                     .forEach(
                             route ->
@@ -146,7 +148,10 @@ class ApiGuardsTest {
         return endpoint.replaceAll("\\{[^}]*}", "{}").replaceAll("\\?.*", "");
     }
 
-    /** Only announces the size: the refusal must come before memory is spent. */
+    /**
+     * Declares the size without sending the body: the request must be rejected before memory is
+     * allocated.
+     */
     private void checkSizeLimit(Row row, GuardedNode node) throws Exception {
         if (row.isRpc()) {
             try (RawCall call = new RawCall(node.address(), row.endpoint())) {

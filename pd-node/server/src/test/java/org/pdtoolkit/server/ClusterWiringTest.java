@@ -41,7 +41,7 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** What whole nodes know of regions after a restart and after a change of the leader. */
+/** Tests which regions complete nodes know after a restart and after a leader change. */
 @Timeout(120)
 class ClusterWiringTest {
     private static final long PAUSE_NANOS = 5_000_000;
@@ -102,7 +102,7 @@ class ClusterWiringTest {
         nodes.forEach(PdNode::close);
     }
 
-    /** Asks all nodes again and again until one gives an answer. */
+    /** Retries the call on all nodes until one returns a result. */
     private <T> T await(Function<PDGrpc.PDBlockingStub, T> question) {
         while (!Thread.interrupted()) {
             for (ManagedChannel channel : channels) {
@@ -115,7 +115,7 @@ class ClusterWiringTest {
                         return answer;
                     }
                 } catch (StatusRuntimeException e) {
-                    // not that one, or not yet
+                    // this node is not the leader, or is not ready yet
                 }
             }
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -146,7 +146,7 @@ class ClusterWiringTest {
         return answer.getHeader().hasError() || !answer.hasRegion() ? null : answer;
     }
 
-    /** A store that has split its first region. */
+    /** Bootstraps the cluster with a store that has split its first region. */
     private RequestHeader bootstrap() {
         RequestHeader header = header();
         Store store = Store.newBuilder().setId(1).setAddress("one").setVersion("8.5.0").build();
@@ -158,8 +158,8 @@ class ClusterWiringTest {
                                         .setStore(store)
                                         .setRegion(region(2, "", "", 1))
                                         .build()));
-        // A node that is kept from leading for a moment loses reports; they are taken in later than
-        // they are sent.
+        // Retry: heartbeats are processed asynchronously, and are dropped if the node briefly loses
+        // leadership.
         await(
                 pd -> {
                     pd.putStore(
@@ -198,11 +198,11 @@ class ClusterWiringTest {
         return Integer.parseInt(name.substring(2)) - 1;
     }
 
-    /** Does not care for commands. */
+    /** Ignores heartbeat responses. */
     private static final class Deaf implements StreamObserver<RegionHeartbeatResponse> {
         @Override
         public void onNext(RegionHeartbeatResponse command) {
-            // nothing is to be done
+            // ignored
         }
 
         @Override

@@ -33,7 +33,9 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.PutClusterConfigRequest;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** What a configuration file does to a whole node, at the first start and at a later one. */
+/**
+ * Tests the effect of a configuration file on a complete node, at the first start and at a restart.
+ */
 @Timeout(120)
 class ConfigurationFileTest {
     private static final long PAUSE_NANOS = 5_000_000;
@@ -78,7 +80,7 @@ class ConfigurationFileTest {
         node = PdNode.start(assertInstanceOf(LoadResult.Start.class, loaded).config(), e -> {});
     }
 
-    /** Waits for status 200, and compares without white space. */
+    /** Waits for status 200 and checks the body, ignoring whitespace. */
     private void assertShows(String target, String expected) throws IOException {
         RawHttp.Answer response = RawHttp.get(client, target);
         while (response.status() != 200 && !Thread.interrupted()) {

@@ -22,13 +22,19 @@ import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.ParserFuzz;
 
-/** Bad values in files, flags and variables give a configuration or an error that explains. */
+/**
+ * Bad values in files, flags and environment variables must produce either a configuration or a
+ * descriptive error.
+ */
 class GeneratedConfigTest {
     private static final long ALLOCATED_BYTES_MAX = 256 << 20;
     private static final Pattern JDK_MESSAGE =
             Pattern.compile("java\\.[a-z.]+\\w+(Exception|Error)|Cannot invoke|For input string");
 
-    /** The loader may resolve these, so they get loopback addresses or no address at all. */
+    /**
+     * The loader may resolve the values of these keys, so they get only loopback addresses or
+     * non-addresses.
+     */
     private static final Pattern ADDRESS_KEY =
             Pattern.compile(
                     "url|addr|endpoint|join|discovery|initial-cluster$|whitelist|meta-service");
@@ -105,7 +111,7 @@ class GeneratedConfigTest {
                     "9".repeat(5_000) + "s",
                     "a".repeat(5_000));
 
-    /** Keys that seed a new cluster, which are not rows of the schema. */
+    /** Keys that seed a new cluster. They are not in the schema. */
     private static final List<String> CLUSTER_KEYS =
             List.of(
                     "schedule.leader-schedule-limit",

@@ -146,6 +146,8 @@ final class GuardedNode implements AutoCloseable {
     }
 
     /**
+     * Calls an endpoint.
+     *
      * @param endpoint {@code service/method}, or {@code METHOD /target}
      * @param request a message in protobuf's text format, or an HTTP body
      * @param token empty for an anonymous call

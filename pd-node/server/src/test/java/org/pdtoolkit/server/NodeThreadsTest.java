@@ -46,7 +46,10 @@ class NodeThreadsTest {
         }
     }
 
-    /** What is repeated asks the Raft member, which closes while the port still needs the timer. */
+    /**
+     * Periodic tasks call the Raft member, which closes while the client port still needs the
+     * timer.
+     */
     @Test
     void nothingIsRepeatedOnceTheNodeBeginsToStop() throws Exception {
         AtomicInteger runs = new AtomicInteger();
@@ -62,7 +65,8 @@ class NodeThreadsTest {
 
             threads.stopOwners();
 
-            // The one that was running is over when the timer runs something else.
+            // Once the timer has run another task, any periodic task that was in progress has
+            // finished.
             threads.timer().submit(() -> {}).get(20, TimeUnit.SECONDS);
             int before = runs.get();
             threads.timer().schedule(() -> {}, 50, TimeUnit.MILLISECONDS).get();

@@ -41,7 +41,7 @@ import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
-/** A whole node, and how its parts are treated. */
+/** Tests a complete node and the lifecycle of its components. */
 @Timeout(60)
 class PdNodeTest {
     private static final int LEASE_SECONDS = 1;
@@ -69,7 +69,10 @@ class PdNodeTest {
         return "http://127.0.0.1:" + address.getPort();
     }
 
-    /** The Placement Driver's members need HTTP where they tell one another to ask. */
+    /**
+     * In PD mode the client URL still serves HTTP, because members advertise that URL to each
+     * other.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void httpMayHaveUrlsOfItsOwn(boolean etcdOnly) throws Exception {
@@ -163,7 +166,10 @@ class PdNodeTest {
         }
     }
 
-    /** Names that etcd's dashboards and alerts read, in a form that promtool accepts. */
+    /**
+     * The metrics have the names that etcd's dashboards and alerts use, in a format that promtool
+     * accepts.
+     */
     @Test
     void figuresAreNamedAsEtcdsDashboardsAndPrometheusWantThem() {
         CompletableFuture<NodeContext> setup = new CompletableFuture<>();
@@ -226,7 +232,10 @@ class PdNodeTest {
         assertEquals(List.of(), described.stream().filter(r -> !served.contains(r)).toList());
     }
 
-    /** A part gives its pages once. */
+    /**
+     * Returns a wrapper that only closes the component, because a component registers its endpoints
+     * only once.
+     */
     private static Wiring onlyClosed(Wiring part) {
         return new Wiring() {
             @Override

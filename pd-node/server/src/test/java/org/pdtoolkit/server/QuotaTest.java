@@ -44,7 +44,8 @@ class QuotaTest {
             node.require("pdpb.PD/SetGCBarrier", "barrier_id: 'b' barrier_ts: 9 ttl_seconds: 600");
             assertEquals(37, fill(node, "POST " + KEYSPACES, QuotaTest::keyspace), 3);
 
-            // Updates add history, so their reserve of a quarter of the quota ends too.
+            // Updates add history, so they eventually exhaust their reserve of a quarter of the
+            // quota too.
             String update = "PATCH " + KEYSPACES + "/k0/config";
             assertEquals(10, fill(node, update, n -> "{\"config\":{\"n\":\"" + n + "\"}}"), 3);
 

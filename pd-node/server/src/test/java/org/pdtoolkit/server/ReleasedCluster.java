@@ -31,6 +31,8 @@ final class ReleasedCluster {
     private final Object keys;
 
     /**
+     * Loads the description.
+     *
      * @param sibling any file of the release
      */
     ReleasedCluster(Path sibling, String backend) throws IOException {
@@ -75,7 +77,7 @@ final class ReleasedCluster {
         }
     }
 
-    /** Checks all that is replicated, which is everything but the regions. */
+    /** Checks all replicated state, which is everything except the regions. */
     void assertRecords(SingleNode node) {
         Map<String, Object> served = new HashMap<>();
         served.put("cluster", at(node.get(V1 + "cluster"), "id"));

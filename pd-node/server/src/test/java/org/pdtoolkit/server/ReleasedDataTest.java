@@ -39,10 +39,13 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tools.storage.Tool;
 
-/** What earlier releases left: data directories, snapshots and exports. */
+/** Tests compatibility with the data directories, snapshots and exports of earlier releases. */
 @Timeout(180)
 class ReleasedDataTest {
-    /** Beside the repository: a folder a release, an archive and its keys for each backend. */
+    /**
+     * Outside the repository. Has one directory per release, with an archive and a key list for
+     * each backend.
+     */
     private static final Path RELEASES = Path.of("shared", "released");
 
     @TempDir private Path folder;
@@ -55,7 +58,10 @@ class ReleasedDataTest {
         return Optional.ofNullable(here).map(root -> root.resolve(RELEASES));
     }
 
-    /** Returns the files with one of the endings; one row to be skipped without any release. */
+    /**
+     * Returns the files with one of the suffixes. If there is no release, returns one placeholder
+     * so that the test is skipped.
+     */
     private static List<Path> files(String... endings) throws IOException {
         Optional<Path> releases = releases();
         if (releases.isEmpty()) {
@@ -210,7 +216,7 @@ class ReleasedDataTest {
         assertTrue(Files.exists(converted.resolve(ForcedCluster.MARKER)));
     }
 
-    /** Revision, version and value of each key under "/" that is not PD's own. */
+    /** Returns the revision, version and value of each key under "/" that is not PD's own. */
     private static Map<Bytes, String> keysIn(Path file) throws IOException {
         Map<Bytes, String> keys = new TreeMap<>();
         for (Object pair : list(json(file), "kvs")) {
@@ -237,7 +243,7 @@ class ReleasedDataTest {
         return keys;
     }
 
-    /** Written before there were regions. */
+    /** Version 1 exports have no regions. */
     @Test
     void anExportOfVersion1IsReadAndWrittenAgainToTheLetter() throws IOException {
         byte[] export;

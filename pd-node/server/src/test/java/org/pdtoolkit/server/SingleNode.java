@@ -22,7 +22,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.wire.JsonTree;
 
-/** A whole node in this process, on an existing data directory of a one-member cluster. */
+/** A complete node in this process, on an existing data directory of a one-member cluster. */
 public final class SingleNode implements AutoCloseable {
     private static final long POLL_NANOS = 20_000_000;
 
@@ -60,7 +60,10 @@ public final class SingleNode implements AutoCloseable {
         return untilLeading(() -> call.apply(channel));
     }
 
-    /** On a busy machine the leader's fence can close for a moment at any time. */
+    /**
+     * Retries a request, because on a busy machine the leader's fence can close briefly at any
+     * time.
+     */
     private static <T> T untilLeading(Request<T> request) {
         while (true) {
             try {

@@ -43,12 +43,12 @@ import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** Flags that make TLS stricter, as the other side of a connection notices them. */
+/** Tests the flags that restrict TLS, from the other side of a connection. */
 @Tag("slow")
 class StricterTlsTest {
     private static final int PATIENCE_MILLIS = 20_000;
 
-    /** Names too long for a table. */
+    /** Abbreviations for cipher suite names that are too long for the test table. */
     private static final Map<String, String> SUITES =
             Map.of(
                     "AES_256", "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
@@ -84,7 +84,7 @@ class StricterTlsTest {
                 Optional.of(folder.resolve("ca.pem")));
     }
 
-    /** The list that the authority publishes, with bob on it. */
+    /** Writes the CA's revocation list with bob's certificate on it. */
     private void revokeBob() throws Exception {
         RevocationServer published = RevocationServer.getInstance();
         published.register(authority);
@@ -190,7 +190,8 @@ class StricterTlsTest {
     }
 
     /**
-     * A member asks the members that it calls too, as etcd does; revocation is for callers only.
+     * As in etcd, a member also verifies the peers that it connects to. Revocation applies only to
+     * incoming connections.
      */
     @ParameterizedTest
     @CsvSource(
@@ -217,7 +218,7 @@ class StricterTlsTest {
         assertEquals(calls, connects(write(other), node), other + " calls the node");
     }
 
-    /** Whether a byte comes through from one to the other. */
+    /** Returns whether a byte can be sent from {@code from} to {@code to}. */
     private static boolean connects(TlsFiles from, TlsFiles to) throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (SSLServerSocket server =

@@ -32,8 +32,8 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /**
- * A crowd of watchers, then a crowd of leases, on a running cluster that takes puts meanwhile: does
- * every watcher hear of every put, and does every lease live for as long as it is kept alive?
+ * Runs many watchers, then many leases, against a running cluster with concurrent puts. Checks that
+ * every watcher receives every put, and that no lease expires while it is kept alive.
  */
 public final class CrowdBench implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -44,7 +44,7 @@ public final class CrowdBench implements AutoCloseable {
     private static final int PUTS_IN_FLIGHT = 8;
     private static final int LEASE_SECONDS = 120;
 
-    /** Three times in a lease's life, as clients do. */
+    /** Three keep-alives per TTL, as etcd clients send. */
     private static final int KEEP_ALIVE_SECONDS = LEASE_SECONDS / 3;
 
     private final List<ManagedChannel> members = new ArrayList<>();
@@ -60,8 +60,8 @@ public final class CrowdBench implements AutoCloseable {
     }
 
     /**
-     * Arguments: endpoints of the members, separated by commas; how many watchers and leases.
-     * Prints one line of JSON.
+     * Runs the benchmark and prints one line of JSON. Arguments: the comma-separated member
+     * endpoints, and the number of watchers and leases.
      */
     public static void main(String[] arguments) {
         List<String> endpoints = List.of(arguments[0].split(","));
@@ -84,7 +84,10 @@ public final class CrowdBench implements AutoCloseable {
         return members.get(number % members.size());
     }
 
-    /** Raft's term: unlike the leader's name it tells of a leader that was lost and came back. */
+    /**
+     * Returns the Raft term. Unlike the leader's name, the term also reveals a leader that lost
+     * leadership and was re-elected.
+     */
     private long term() {
         return MaintenanceGrpc.newBlockingStub(member(0))
                 .status(StatusRequest.getDefaultInstance())
@@ -111,7 +114,7 @@ public final class CrowdBench implements AutoCloseable {
         return ByteString.copyFromUtf8("crowd/" + number % KEYS);
     }
 
-    /** Each of a thousand keys has its share of the watchers; all of them are written twice. */
+    /** Spreads the watchers over a thousand keys and writes each key twice. */
     private String watchers() {
         AtomicInteger created = new AtomicInteger();
         AtomicLong events = new AtomicLong();
@@ -134,7 +137,7 @@ public final class CrowdBench implements AutoCloseable {
                                 .build());
             }
         }
-        await("answer to every watcher", PATIENCE, () -> created.get() >= size);
+        await("creation response for every watcher", PATIENCE, () -> created.get() >= size);
         double createSeconds = secondsSince(start);
         start = System.nanoTime();
         Semaphore puts = new Semaphore(PUTS_IN_FLIGHT);
@@ -155,7 +158,10 @@ public final class CrowdBench implements AutoCloseable {
                 secondsSince(start));
     }
 
-    /** Whether a put that failed takes place is open, so nobody knows how many events to expect. */
+    /**
+     * Requires all puts to succeed. A failed put may still have been applied, so the expected
+     * number of events would be unknown.
+     */
     private void requirePuts(Semaphore inFlight) {
         inFlight.acquireUninterruptibly(PUTS_IN_FLIGHT);
         if (putFailures.get() > 0) {
@@ -186,7 +192,7 @@ public final class CrowdBench implements AutoCloseable {
                         });
     }
 
-    /** Takes each answer of a stream that must not end; its end breaks the run. */
+    /** Returns an observer that passes each response on, and fails the run if the stream ends. */
     private <T> StreamObserver<T> observer(Consumer<T> onNext) {
         return new StreamObserver<>() {
             @Override
@@ -206,7 +212,7 @@ public final class CrowdBench implements AutoCloseable {
         };
     }
 
-    /** Grants them all, and keeps all of them alive for longer than they would live otherwise. */
+    /** Grants all leases and keeps them alive for longer than their TTL. */
     private final class Leases {
         private final AtomicInteger granted = new AtomicInteger();
         private final AtomicInteger answers = new AtomicInteger();
@@ -277,7 +283,7 @@ public final class CrowdBench implements AutoCloseable {
                             });
         }
 
-        /** Puts and rounds of keep-alives until then. */
+        /** Sends puts and rounds of keep-alives until the deadline. */
         private void keepOn(long until) {
             Semaphore puts = new Semaphore(PUTS_IN_FLIGHT);
             int number = 0;
@@ -288,7 +294,7 @@ public final class CrowdBench implements AutoCloseable {
                     put(number++, puts);
                 }
             }
-            await("answer to every keep-alive", PATIENCE, () -> answers.get() >= asked);
+            await("response to every keep-alive", PATIENCE, () -> answers.get() >= asked);
         }
 
         private void keepAll() {

@@ -16,20 +16,20 @@ import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
 
 /**
- * Kills the leader of a cluster under load again and again, stops its process for a while, then
- * moves it by request, and tells for how long there was no timestamp, whether timestamps stayed
- * unique and ordered, and whether an acknowledged write was lost.
+ * Repeatedly kills, pauses and transfers the leader of a cluster under load. Reports how long
+ * timestamps were unavailable, whether they stayed unique and ordered, and whether an acknowledged
+ * write was lost.
  */
 public final class FailoverBench {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
     private static final int COUNT_MAX = 64;
 
     /**
-     * What to do with the leader, and how.
+     * The faults to inject into the leader.
      *
-     * @param countMax timestamps that a request asks for at most
-     * @param timed whether the times are to mean something, which takes much more load
-     * @param beforeKill told how many were killed before
+     * @param countMax maximum number of timestamps per request
+     * @param timed whether to measure durations accurately, which needs much more load
+     * @param beforeKill called before each kill with the number of kills so far
      */
     public record Plan(
             int kills,
@@ -38,22 +38,25 @@ public final class FailoverBench {
             int countMax,
             boolean timed,
             IntConsumer beforeKill) {
-        /** For tests: what can go wrong does so at a fault, and times are not looked at. */
+        /** Creates an untimed plan for tests, which check only correctness around the faults. */
         public Plan(int kills, int pauses, int transfers, IntConsumer beforeKill) {
             this(kills, pauses, transfers, COUNT_MAX, false, beforeKill);
         }
 
-        /** What each client gets between two faults. Timed members have to settle meanwhile. */
+        /**
+         * Returns how many responses each client must receive between two faults. A timed run needs
+         * more, so that the members reach a steady state.
+         */
         int answersBetween() {
             return timed ? 200 : 40;
         }
     }
 
     /**
-     * What was measured.
+     * The measurements of a run.
      *
      * @param killGapMillis longest time without a timestamp around each kill
-     * @param pauseMillis from the stop of the leader's process until another member leads
+     * @param pauseMillis time from pausing the leader's process until another member leads
      * @param transferGapMillis longest time without a timestamp around each planned transfer
      */
     public record Result(
@@ -70,7 +73,7 @@ public final class FailoverBench {
             return violations.isEmpty() && writesLost.isEmpty();
         }
 
-        /** One line. */
+        /** Returns the result as one line of JSON. */
         public String json() {
             return String.format(
                     Locale.ROOT,
@@ -123,7 +126,7 @@ public final class FailoverBench {
     }
 
     /**
-     * Runs it on a fresh cluster.
+     * Runs the plan on a new cluster.
      *
      * @param storages storage backend of each member
      */
@@ -134,7 +137,7 @@ public final class FailoverBench {
         }
     }
 
-    /** Runs it on a cluster that is up, and leaves it so. */
+    /** Runs the plan on a running cluster, and leaves the cluster running. */
     public static Result run(LocalCluster cluster, Plan plan) {
         cluster.awaitLeader(PATIENCE);
         return new FailoverBench(cluster, plan).measure();
@@ -216,7 +219,10 @@ public final class FailoverBench {
         return new long[] {from, until};
     }
 
-    /** Asks the others only: a process that is stopped keeps each caller waiting. */
+    /**
+     * Pauses the leader and polls only the other members, because a call to the paused process
+     * would block.
+     */
     private double pauseLeader(int round) {
         NodeProcess leader = cluster.node(cluster.awaitLeader(PATIENCE));
         List<String> others = new ArrayList<>(cluster.clientUrls());
@@ -230,7 +236,8 @@ public final class FailoverBench {
                     PATIENCE,
                     () -> others.stream().anyMatch(this::leads));
             until = System.nanoTime();
-            // What the paused one would go on with is old by then.
+            // Let the new leader allocate timestamps, so that the paused leader's TSO state is
+            // stale when it resumes.
             awaitTimestamps(plan.answersBetween());
         } finally {
             leader.resume();
@@ -273,10 +280,10 @@ public final class FailoverBench {
     }
 
     /**
-     * Prints one JSON line; exit code 1 when a promise was broken.
+     * Prints one JSON line, and exits with code 1 if a guarantee was violated.
      *
      * <p>Arguments: number of kills (20), number of transfers (10), storage backend of each member
-     * (file,file,file), number of pauses (5), timestamps a request at most (64).
+     * (file,file,file), number of pauses (5), maximum timestamps per request (64).
      */
     public static void main(String[] arguments) throws IOException {
         int kills = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20;

@@ -23,7 +23,10 @@ import org.pdtoolkit.tests.process.LocalCluster;
 public final class ScaleBench {
     private static final int FACTOR = 10;
 
-    /** A tenth of the smaller number is added one request at a time, to measure one more item. */
+    /**
+     * One tenth of the smaller item count is added with one request per item, to measure the cost
+     * of one more item.
+     */
     private static final int SAMPLE_SHARE = 10;
 
     private static final int BATCH = 1_000;
@@ -43,7 +46,7 @@ public final class ScaleBench {
         KEYSPACES,
         STORES;
 
-        /** Adds items, in one request if the API has one for many. */
+        /** Adds items, in one request if the API supports batches. */
         void add(ScaleClient client, int from, int until) {
             switch (this) {
                 case RULES ->
@@ -74,9 +77,9 @@ public final class ScaleBench {
     }
 
     /**
-     * What a member has used for a number of items; times are its CPU time.
+     * The resources that a member used for a number of items. Times are CPU time.
      *
-     * @param heapMib above that of the empty member
+     * @param heapMib live heap above that of the empty member
      */
     private record Cost(
             int count,
@@ -94,7 +97,10 @@ public final class ScaleBench {
 
     private ScaleBench() {}
 
-    /** Arguments: a directory, the smaller number of rules, that of stores, and the kinds. */
+    /**
+     * Runs the benchmark. Arguments: a directory, the smaller rule count, the smaller store count,
+     * and the kinds to measure.
+     */
     public static void main(String[] arguments) throws IOException {
         List<String> json = new ArrayList<>();
         System.out.printf("%-10s %9s", "kind", "count");
@@ -133,7 +139,7 @@ public final class ScaleBench {
 
     private static Cost measure(Kind kind, int count, int sample, Path directory)
             throws IOException {
-        // Long, so that a busy machine or a full collection does not end the leader's term.
+        // Long timeouts, so that a busy machine or a full collection does not cause an election.
         List<String> flags = List.of("--election-interval=10s", "--lease=20");
         try (LocalCluster cluster =
                 new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
@@ -161,7 +167,10 @@ public final class ScaleBench {
         }
     }
 
-    /** Waits out the member's warm-up, whose CPU time and heap would hide those of few items. */
+    /**
+     * Waits until the member's warm-up ends. Its CPU time and heap would dominate the cost of a
+     * small number of items.
+     */
     private static void awaitWarmUp(LocalCluster cluster) {
         Path threads = Path.of("/proc", Long.toString(cluster.nodes().get(0).pid()), "task");
         long startedBy = System.nanoTime() + WARM_UP_START.toNanos();

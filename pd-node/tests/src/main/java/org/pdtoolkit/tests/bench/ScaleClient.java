@@ -138,7 +138,7 @@ public final class ScaleClient {
                 .join();
     }
 
-    /** Like {@link #call}, with any status. */
+    /** Like {@link #call}, but accepts any status. */
     public HttpResponse<String> send(String method, String path, String body) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url + "/pd/api/" + path))
@@ -163,7 +163,10 @@ public final class ScaleClient {
                 .collect(Collectors.joining(",", "[", "]"));
     }
 
-    /** Returns the JSON fields of the key range from one table to before another. */
+    /**
+     * Returns the JSON fields of the key range from {@code fromTable} up to, but excluding, {@code
+     * untilTable}.
+     */
     public static String range(int fromTable, int untilTable) {
         return "\"start_key\":\"%s\",\"end_key\":\"%s\"".formatted(key(fromTable), key(untilTable));
     }

@@ -6,13 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Two network namespaces and a cable between them that can be cut: what is sent then gets lost
- * without a word, as if the other machine had no power. Needs Linux, ip and the right to use it.
+ * Two network namespaces joined by a virtual link that can be cut. While the link is cut, packets
+ * are dropped silently, as if the other machine had lost power. Needs Linux, the {@code ip} command
+ * and permission to create namespaces.
  *
- * <p>Cut means that each side sends to a hardware address that no machine has.
+ * <p>The link is cut by pointing each side's neighbour entry at an unused MAC address.
  */
 public final class Cable implements AutoCloseable {
-    /** Address of the machine on the left, of the other one. */
+    /** The IP addresses of the two namespaces. */
     public static final List<String> ADDRESSES = List.of("10.97.0.1", "10.97.0.2");
 
     private static final List<String> HARDWARE = List.of("02:00:00:00:97:01", "02:00:00:00:97:02");
@@ -25,7 +26,9 @@ public final class Cable implements AutoCloseable {
     }
 
     /**
-     * @throws UnsupportedOperationException saying why this machine does not allow it
+     * Creates the namespaces and the link.
+     *
+     * @throws UnsupportedOperationException with the reason, if this machine does not allow that
      */
     public static Cable lay() {
         String name = "pdtest" + ProcessHandle.current().pid();
@@ -49,7 +52,7 @@ public final class Cable implements AutoCloseable {
         } catch (IllegalStateException | UncheckedIOException e) {
             cable.close();
             throw new UnsupportedOperationException(
-                    "this machine allows no network namespace: " + e.getMessage(), e);
+                    "cannot create a network namespace: " + e.getMessage(), e);
         }
     }
 
@@ -90,14 +93,16 @@ public final class Cable implements AutoCloseable {
         }
     }
 
-    /** The cable goes with its namespaces, those with their last process. */
+    /**
+     * Deletes the namespaces. The kernel removes them, and the link, when their last process exits.
+     */
     @Override
     public void close() {
         for (String namespace : namespaces) {
             try {
                 ip("netns delete " + namespace);
             } catch (IllegalStateException | UncheckedIOException e) {
-                continue; // it was never made
+                continue; // the namespace was never created
             }
         }
     }

@@ -37,7 +37,7 @@ public final class EtcdSession implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** A client that shows nothing. */
+    /** Returns a client that sends no token. */
     public static EtcdSession anonymous(String url) {
         ManagedChannel connection = connect(url);
         return new EtcdSession(connection, connection);
@@ -53,7 +53,7 @@ public final class EtcdSession implements AutoCloseable {
                         connection, MetadataUtils.newAttachHeadersInterceptor(metadata)));
     }
 
-    /** Logs in at that member. */
+    /** Authenticates at the given member and returns the token. */
     public static String login(String url, String user, String password) {
         try (EtcdSession session = anonymous(url)) {
             return session.auth()
@@ -93,7 +93,7 @@ public final class EtcdSession implements AutoCloseable {
         return bounded(ClusterGrpc.newBlockingStub(channel));
     }
 
-    /** A new stream, for one thread. */
+    /** Opens a watch stream, which only one thread may use. */
     public BlockingClientCall<WatchRequest, WatchResponse> watch() {
         return bounded(WatchGrpc.newBlockingV2Stub(channel)).watch();
     }
@@ -102,7 +102,7 @@ public final class EtcdSession implements AutoCloseable {
         return stub.withWaitForReady().withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Code and text of what {@code call} is refused with, {@code OK} if it is not. */
+    /** Returns the status code and message with which {@code call} fails, or {@code OK}. */
     public static String refusal(Runnable call) {
         try {
             call.run();
@@ -112,7 +112,7 @@ public final class EtcdSession implements AutoCloseable {
         }
     }
 
-    /** Repeats {@code call} while no leader can take it. */
+    /** Retries {@code call} until a leader is available to serve it. */
     public static void untilServed(Duration patience, Runnable call) {
         LocalCluster.await(
                 "a leader",

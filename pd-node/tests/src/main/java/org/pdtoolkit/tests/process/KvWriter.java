@@ -14,7 +14,7 @@ import org.pdtoolkit.wire.meta_storagepb.GetResponse;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.meta_storagepb.PutRequest;
 
-/** Writes numbered keys through the leader and remembers which writes were acknowledged. */
+/** Writes numbered keys through the leader and records which writes were acknowledged. */
 public final class KvWriter implements AutoCloseable {
     private static final AtomicInteger WRITERS = new AtomicInteger();
     private static final int CALL_MILLIS = 1_000;
@@ -23,7 +23,7 @@ public final class KvWriter implements AutoCloseable {
 
     private final PdEndpoints endpoints;
 
-    /** No other client writes there, so that nobody makes up for what is lost. */
+    /** Unique to this writer, so that another client's write cannot mask a lost one. */
     private final ByteString prefix =
             ByteString.copyFromUtf8("failover" + WRITERS.incrementAndGet() + "/");
 
@@ -63,17 +63,20 @@ public final class KvWriter implements AutoCloseable {
                     .getHeader()
                     .hasError();
         } catch (StatusRuntimeException e) {
-            // Not acknowledged: it may or may not be there, and is never tried again.
+            // The write may or may not have been applied. It is never retried.
             return false;
         }
     }
 
-    /** Acknowledged writes; complete once closed. */
+    /** Returns the number of acknowledged writes, which is final after {@link #close}. */
     public int acknowledged() {
         return acknowledged.size();
     }
 
-    /** Reads everything back from the leader: which acknowledged writes are missing or changed? */
+    /**
+     * Reads all keys from the leader and returns the acknowledged writes that are missing or
+     * changed.
+     */
     public List<Integer> lost() {
         String url = endpoints.leaderUrl().orElseThrow();
         GetRequest request = GetRequest.newBuilder().setKey(prefix).setRangeEnd(key(":")).build();
@@ -86,7 +89,9 @@ public final class KvWriter implements AutoCloseable {
     }
 
     /**
-     * @param end a number, or {@code :}, which is behind all of them
+     * Returns a key under the prefix.
+     *
+     * @param end a number, or {@code :}, which sorts after all numbers
      */
     private ByteString key(Object end) {
         return prefix.concat(ByteString.copyFromUtf8(end.toString()));

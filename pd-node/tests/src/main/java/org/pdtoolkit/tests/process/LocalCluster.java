@@ -29,16 +29,20 @@ public final class LocalCluster implements AutoCloseable {
     private final PdEndpoints endpoints;
 
     /**
-     * @param storages storage backend of each member, so also their number
-     * @param directory of data and logs
-     * @param extra arguments for every node
+     * Creates a cluster without starting it.
+     *
+     * @param storages storage backend of each member; also sets the number of members
+     * @param directory directory for data and logs
+     * @param extra additional arguments for every node
      */
     public LocalCluster(List<String> storages, Path directory, List<String> extra) {
         this(storages, directory, extra, name -> List.of());
     }
 
     /**
-     * @param jvmFlags by name of the member
+     * Creates a cluster with additional JVM flags.
+     *
+     * @param jvmFlags the flags by member name
      */
     public LocalCluster(
             List<String> storages,
@@ -49,8 +53,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * @param tls of every member, on its client and on its peer port; {@link #endpoints} and what
-     *     asks them speak plain text only
+     * Creates a cluster that uses TLS.
+     *
+     * @param tls TLS files for the client and peer ports of every member; {@link #endpoints} and
+     *     the methods that use it support only plaintext
      */
     public LocalCluster(
             List<String> storages,
@@ -62,7 +68,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * @param extra arguments by name of the member
+     * Creates a cluster.
+     *
+     * @param extra additional arguments by member name
      */
     private LocalCluster(
             List<String> storages,
@@ -99,9 +107,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * A cluster whose datacentres have timestamps of their own.
+     * Returns a cluster with local TSO enabled.
      *
-     * @param datacentres where each member is, by its name
+     * @param datacentres the datacentre of each member, by member name
      */
     public static LocalCluster ofDatacentres(Map<String, String> datacentres, Path directory) {
         return new LocalCluster(
@@ -135,12 +143,12 @@ public final class LocalCluster implements AutoCloseable {
         return clientUrls;
     }
 
-    /** Client URL of the member of that name. */
+    /** Returns the client URL of the named member. */
     public String clientUrl(String name) {
         return clientUrls.get(nodes.indexOf(node(name)));
     }
 
-    /** The arguments node {@code index} was made with. */
+    /** Returns the command-line arguments of node {@code index}. */
     public List<String> arguments(int index) {
         return arguments.get(index);
     }
@@ -149,7 +157,7 @@ public final class LocalCluster implements AutoCloseable {
         return endpoints;
     }
 
-    /** Name of the serving PD leader, as it says itself. */
+    /** Returns the name of the serving PD leader, as reported by that member itself. */
     public Optional<String> leader() {
         for (String url : clientUrls) {
             GetMembersResponse members = endpoints.members(url).orElse(null);
@@ -176,10 +184,11 @@ public final class LocalCluster implements AutoCloseable {
         return found.get();
     }
 
-    /** Moves the leadership to the member of that name, and waits until it serves. */
+    /** Transfers leadership to the named member, and waits until that member serves. */
     public void transferLeader(String target, Duration patience) {
         String path = "/pd/api/v1/leader/transfer/" + target;
-        // Refused while the target, just restarted, has not answered its leader yet.
+        // The transfer is rejected until a target that has just restarted has responded to the
+        // leader.
         await(
                 "accepted transfer to " + target,
                 patience,
@@ -198,17 +207,17 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until every member answers. */
+    /** Waits until every member responds. */
     public void awaitAll(Duration patience) {
         clientUrls.forEach(
                 url ->
                         endpoints.awaitQuietly(
-                                "answer of " + url,
+                                "response from " + url,
                                 patience,
                                 () -> endpoints.members(url).isPresent()));
     }
 
-    /** Polls {@code condition}; fails with the name of what was awaited. */
+    /** Polls {@code condition}; on timeout, fails with a message that names {@code what}. */
     public static void await(String what, Duration patience, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
@@ -216,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
             if (waited > patience.toNanos()) {
                 throw new IllegalStateException("no " + what + " within " + patience);
             }
-            // Each look costs the members something: what takes long is looked at less often.
+            // Polling costs the members CPU time, so back off during long waits.
             LockSupport.parkNanos(Math.max(POLL_NANOS_MIN, Math.min(waited / 20, POLL_NANOS_MAX)));
         }
     }

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The class path of nodes, and an archive of their classes, with which a start costs a third of the
- * CPU: the whole suite makes hundreds of them.
+ * The class path of test nodes, and a class-data archive that cuts their startup CPU time to a
+ * third. The test suite starts hundreds of nodes.
  *
- * <p>The JVM takes archives of jars only. Where a module is a folder, as in a build that does not
- * package, and if anything goes wrong, nodes start as they did without.
+ * <p>The JVM can archive only classes from jars. If a module is a directory, as in a build that
+ * does not package, or if archiving fails, nodes start without the archive.
  */
 public final class NodeClasses {
     static final String MAIN = "org.pdtoolkit.server.Main";
@@ -34,12 +34,12 @@ public final class NodeClasses {
 
     private NodeClasses() {}
 
-    /** Flags of the JVM for the product as it is. */
+    /** Returns the JVM flags for running the unmodified server. */
     static List<String> flags() {
         return FLAGS;
     }
 
-    /** Flags of the JVM for a product whose classes are looked for in this jar first. */
+    /** Returns the JVM flags for running the server with {@code jar} first on the class path. */
     public static List<String> flagsBehind(Path jar) {
         return flags(List.of(jar.toString()), jar.resolveSibling("classes-of-nodes"));
     }
@@ -55,13 +55,13 @@ public final class NodeClasses {
                         "-cp",
                         classPath(first, jars));
             } catch (IOException | IllegalStateException e) {
-                System.err.println("nodes start without an archive of their classes: " + e);
+                System.err.println("starting nodes without a class-data archive: " + e);
             }
         }
         return List.of("-cp", classPath(first, all));
     }
 
-    /** The jars that users get, the project's own first. */
+    /** Returns the jars of the distribution, the project's own first. */
     private static List<String> ofProduct() {
         Path lib;
         try {
@@ -86,7 +86,7 @@ public final class NodeClasses {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** The first test process makes it, the others wait. */
+    /** Returns the archive. The first test process creates it while the others wait. */
     private static Path archive(List<String> first, List<String> product, Path folder)
             throws IOException {
         long version = 0;
@@ -111,7 +111,10 @@ public final class NodeClasses {
         return archive;
     }
 
-    /** Members that have led, followed and answered have loaded most of what others will need. */
+    /**
+     * Returns the classes that members load while they lead, follow and serve requests. These cover
+     * most of what the tests need.
+     */
     private static List<String> train(String classPath, Path folder) throws IOException {
         Path work = Files.createTempDirectory(folder, "training");
         Function<String, List<String>> recording =
@@ -144,11 +147,11 @@ public final class NodeClasses {
         }
         List<String> lines = new ArrayList<>();
         for (String name : List.of("pd1", "pd2", "tool")) {
-            // Equal lines of one list stay: each stands for another lambda.
+            // Keep duplicate lines within one list: each stands for a different lambda.
             Set<String> known = Set.copyOf(lines);
             Files.readAllLines(work.resolve(name + ".classes")).stream()
                     .filter(line -> !line.contains(" source: "))
-                    // Newer JVMs number the classes, each from 0.
+                    // Newer JVMs give each class an id that is valid only within one list.
                     .map(line -> line.split(" id: ", 2)[0])
                     .filter(line -> !known.contains(line))
                     .forEach(lines::add);

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One pd-node as a process of its own, with the classes of {@link NodeClasses}.
+ * One pd-node in a separate process, with the class path of {@link NodeClasses}.
  *
  * <p>Thread: one at a time.
  */
 public final class NodeProcess implements AutoCloseable {
     /**
-     * Most of them live for seconds: to compile what runs a few times only costs them more, as does
-     * each page of memory that they touch, in a large heap or to relocate the archive.
+     * Tuned for nodes that live only a few seconds: the flags avoid compiling rarely used methods,
+     * and avoid touching memory pages for a large heap or to relocate the archive.
      */
     private static final List<String> JVM_FLAGS =
             List.of(
@@ -40,15 +40,19 @@ public final class NodeProcess implements AutoCloseable {
     private Process process;
 
     /**
-     * @param arguments of pd-node
-     * @param log where its standard output and error go, appended
+     * Creates a node without starting it.
+     *
+     * @param arguments pd-node's command-line arguments
+     * @param log file to which standard output and error are appended
      */
     public NodeProcess(String name, List<String> arguments, Path log) {
         this(name, arguments, log, List.of());
     }
 
     /**
-     * @param jvmFlags more flags for its JVM, which win over those that every node gets
+     * Creates a node with additional JVM flags.
+     *
+     * @param jvmFlags flags that override the defaults
      */
     public NodeProcess(String name, List<String> arguments, Path log, List<String> jvmFlags) {
         this.name = name;
@@ -56,19 +60,19 @@ public final class NodeProcess implements AutoCloseable {
         this.command = command(jvmFlags, arguments);
     }
 
-    /** Lets it run in that network namespace; before its first start. */
+    /** Runs the node in a network namespace. Call this before the first start. */
     public NodeProcess in(String namespace) {
         command.addAll(0, List.of("ip", "netns", "exec", namespace));
         return this;
     }
 
-    /** Lets it find these variables in its environment; before its first start. */
+    /** Adds environment variables for the node. Call this before the first start. */
     public NodeProcess with(Map<String, String> environment) {
         variables.putAll(environment);
         return this;
     }
 
-    /** What starts a node with these arguments. */
+    /** Returns the command line that starts a node with these arguments. */
     public static List<String> command(List<String> arguments) {
         return command(List.of(), arguments);
     }
@@ -117,13 +121,13 @@ public final class NodeProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** kill -9, and waits until it is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
         await(10);
     }
 
-    /** Freezes it, as a long pause of the JVM or the machine would. */
+    /** Freezes the process, to simulate a long pause of the JVM or the machine. */
     public void pause() {
         signal("-STOP");
     }
@@ -132,7 +136,9 @@ public final class NodeProcess implements AutoCloseable {
         signal("-CONT");
     }
 
-    /** Asks it to read its configuration again, if it is told to listen to systemd. */
+    /**
+     * Sends SIGHUP, which reloads the configuration if the node's systemd integration is enabled.
+     */
     public void hangUp() {
         signal("-HUP");
     }
@@ -151,18 +157,18 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Asks it to stop and returns its exit code. */
+    /** Stops the node gracefully and returns its exit code. */
     public int stop() {
         process.destroy();
         return await(20);
     }
 
-    /** Waits for its end and returns its exit code. */
+    /** Waits for the process to exit and returns its exit code. */
     public int await(int seconds) {
         try {
             if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
-                        name + " still runs after " + seconds + " s; see " + log);
+                        name + " is still running after " + seconds + " s; see " + log);
             }
             return process.exitValue();
         } catch (InterruptedException e) {
@@ -171,7 +177,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Everything it has printed so far. */
+    /** Returns the node's output so far. */
     public String output() {
         try {
             return Files.readString(log);

@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Plain gRPC connections to the members, and who leads. Thread: any. */
+/** Plaintext gRPC connections to the members, with leader discovery. Thread: any. */
 public final class PdEndpoints implements AutoCloseable {
     private static final int CALL_MILLIS = 500;
     private static final long TRICKLE_NANOS = 200_000_000;
@@ -33,7 +33,10 @@ public final class PdEndpoints implements AutoCloseable {
         return urls;
     }
 
-    /** The channel to a client URL, made at first use; dials quickly again after a failure. */
+    /**
+     * Returns the channel to a client URL, creating it on first use. The channel reconnects quickly
+     * after a failure.
+     */
     public ManagedChannel channel(String url) {
         return channels.computeIfAbsent(
                 url,
@@ -57,7 +60,7 @@ public final class PdEndpoints implements AutoCloseable {
         }
     }
 
-    /** Client URL of the leader, by the first member that knows one. */
+    /** Returns the leader's client URL, from the first member that knows a leader. */
     public Optional<String> leaderUrl() {
         for (String url : urls) {
             GetMembersResponse members = members(url).orElse(null);
@@ -70,7 +73,9 @@ public final class PdEndpoints implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Client URL of the member that serves a datacentre, by the first that knows one. */
+    /**
+     * Returns the client URL of a datacentre's TSO allocator, from the first member that knows it.
+     */
     public Optional<String> allocatorUrl(String datacentre) {
         for (String url : urls) {
             GetMembersResponse members = members(url).orElse(null);
@@ -84,7 +89,10 @@ public final class PdEndpoints implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Waits for what needs no load, such as a start. Load only trickles meanwhile. */
+    /**
+     * Waits for a condition that needs no load, such as a node start, and throttles the load
+     * meanwhile.
+     */
     public void awaitQuietly(String what, Duration patience, BooleanSupplier done) {
         quiet = true;
         try {
@@ -94,7 +102,9 @@ public final class PdEndpoints implements AutoCloseable {
         }
     }
 
-    /** The pause between two requests of a load. */
+    /**
+     * Sleeps between two requests of a load generator; sleeps longer while the load is throttled.
+     */
     public void pause(long nanos) {
         LockSupport.parkNanos(quiet ? TRICKLE_NANOS : nanos);
     }

@@ -6,14 +6,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Free loopback ports below the ephemeral range, where nobody connects to himself by accident. */
+/**
+ * Finds free loopback ports below the ephemeral range, so that a socket cannot accidentally connect
+ * to itself.
+ */
 public final class Ports {
-    /** First of the thousand ports that this run is to keep to; 0 for any. */
+    /** The first of the 1,000 ports that this run may use, or 0 for no restriction. */
     private static final int GIVEN = Integer.getInteger("test.ports", 0);
 
     /**
-     * Test processes that run at the same time, also those of other modules, have ports of their
-     * own. Maven numbers them over all modules (pom.xml).
+     * Concurrent test processes, including those of other modules, use separate port ranges. Maven
+     * numbers the processes across all modules (see pom.xml).
      */
     private static final int PROCESSES = 10;
 
@@ -24,7 +27,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** The first of {@code count} consecutive free ports. */
+    /** Returns the first of {@code count} consecutive free ports. */
     public static int free(int count) {
         for (int attempt = 0; attempt < 200; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(FIRST, FIRST + COUNT - count);

@@ -17,8 +17,8 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
- * Asks for timestamps all the time, one request at a time, through every failover, and records each
- * answer.
+ * Requests timestamps continuously, one request at a time and across failovers, and records each
+ * response.
  */
 public final class TsoClient implements AutoCloseable {
     private static final int LOGICAL_BITS = 18;
@@ -27,14 +27,17 @@ public final class TsoClient implements AutoCloseable {
     private static final long RETRY_NANOS = 60_000_000;
     private static final long EAGER_RETRY_NANOS = 20_000_000;
 
-    /** Without it, client and leader keep a core busy that the others need to come back. */
+    /**
+     * Without this pause, the client and the leader would occupy a core that restarting members
+     * need.
+     */
     private static final long PAUSE_NANOS = 8_000_000;
 
     private static final long EAGER_PAUSE_NANOS = 1_000_000;
 
     private final PdEndpoints endpoints;
 
-    /** Whose timestamps; empty for those of the whole cluster. */
+    /** The datacentre for local timestamps, or empty for global timestamps. */
     private final String datacentre;
 
     private final int countMax;
@@ -51,12 +54,12 @@ public final class TsoClient implements AutoCloseable {
         this(endpoints, seed, COUNT_MAX);
     }
 
-    /** A client that asks for up to {@code countMax} timestamps at a time. */
+    /** Creates a client that requests up to {@code countMax} timestamps at a time. */
     public TsoClient(PdEndpoints endpoints, long seed, int countMax) {
         this(endpoints, seed, countMax, "");
     }
 
-    /** A client that stays within a datacentre asks for one timestamp at a time. */
+    /** Creates a client that requests one local timestamp of a datacentre at a time. */
     public TsoClient(PdEndpoints endpoints, long seed, String datacentre) {
         this(endpoints, seed, 1, datacentre);
     }
@@ -69,7 +72,9 @@ public final class TsoClient implements AutoCloseable {
         this.thread = new Thread(this::run, "tso-client-" + seed);
     }
 
-    /** Lets it ask often enough to measure the time without a timestamp; before its start. */
+    /**
+     * Raises the request rate enough to measure TSO downtime. Call this before starting the client.
+     */
     public TsoClient eager() {
         pauseNanos = EAGER_PAUSE_NANOS;
         retryNanos = EAGER_RETRY_NANOS;
@@ -81,12 +86,12 @@ public final class TsoClient implements AutoCloseable {
         return this;
     }
 
-    /** Answers so far. Thread: any. */
+    /** Returns the number of responses so far. Thread: any. */
     public int answered() {
         return answered;
     }
 
-    /** Waits until every client has that many more answers. */
+    /** Waits until every client has received {@code answers} more responses. */
     public static void awaitMore(List<TsoClient> clients, int answers, Duration patience) {
         int[] goals = clients.stream().mapToInt(client -> client.answered + answers).toArray();
         for (int i = 0; i < goals.length; i++) {
@@ -103,12 +108,15 @@ public final class TsoClient implements AutoCloseable {
         return lastError;
     }
 
-    /** What was received; complete once closed. */
+    /** Returns the received timestamps. The history is complete after {@link #close}. */
     public TsoHistory history() {
         return history;
     }
 
-    /** As PD's client does: after a stream that worked it looks for the leader without a pause. */
+    /**
+     * Runs the request loop. Like PD's client, it rediscovers the leader immediately when a working
+     * stream fails.
+     */
     private void run() {
         long cluster = 0;
         while (running) {
@@ -127,7 +135,7 @@ public final class TsoClient implements AutoCloseable {
         }
     }
 
-    /** An answer, or the end of the stream. */
+    /** A response, or the failure that ended the stream. */
     private record Answer(TsoResponse response, Throwable failure) {}
 
     private void useStream(String url, long cluster) {
@@ -148,7 +156,7 @@ public final class TsoClient implements AutoCloseable {
                 Answer answer = answers.poll(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
                 long end = System.nanoTime();
                 if (answer == null || answer.failure() != null) {
-                    lastError = answer == null ? "no answer" : answer.failure().toString();
+                    lastError = answer == null ? "no response" : answer.failure().toString();
                     break;
                 }
                 record(answer.response(), count, start, end);
@@ -157,8 +165,8 @@ public final class TsoClient implements AutoCloseable {
         } catch (InterruptedException e) {
             running = false;
         } catch (IllegalStateException e) {
-            // The stream ended between two requests; its reason is in the queue, the next one
-            // tells.
+            // The stream closed between two requests. The cause is in the queue, and the next
+            // request reports it.
             lastError = e.toString();
         } finally {
             requests.onError(Status.CANCELLED.asRuntimeException());

@@ -17,9 +17,9 @@ import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.start.discovery.Discovery;
 
-/** Asks as nodes without data do that are started with some flags. Thread: any. */
+/** Runs discovery as a node with the given flags and an empty data directory would. Thread: any. */
 final class Asker implements AutoCloseable {
-    /** Peer port of a node that needs no other; no process opens it. */
+    /** The peer port for tests with only one node. No process opens this port. */
     static final int PORT = 20_001;
 
     private static final int PATIENCE_SECONDS = 60;
@@ -29,8 +29,10 @@ final class Asker implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /**
-     * @param directory where data dirs may be, which no test creates
-     * @param flags of every node
+     * Creates a client.
+     *
+     * @param directory parent of the data directories, which are never created
+     * @param flags flags for every node
      */
     Asker(Path directory, String... flags) {
         this.directory = directory;
@@ -38,31 +40,31 @@ final class Asker implements AutoCloseable {
     }
 
     /**
-     * Blocks until the founders are known.
+     * Blocks until the initial members are known.
      *
-     * @param peerPort on the loopback address; it is not opened
-     * @param more flags of this node
+     * @param peerPort a loopback port, which is not opened
+     * @param more additional flags for this node
      */
     InitialCluster ask(String name, int peerPort, String... more) {
         return discovery(name, peerPort, more).initialCluster();
     }
 
-    /** The same, while the test goes on; see {@link #within}. */
+    /** Runs discovery asynchronously; see {@link #within}. */
     Future<InitialCluster> asking(String name, int peerPort) {
         return CompletableFuture.supplyAsync(() -> ask(name, peerPort), threads);
     }
 
-    /** Why the node is refused, which has to happen. */
+    /** Runs discovery, asserts that it fails, and returns the error message. */
     String refusal(String name, int peerPort, String... more) {
         return assertThrows(NodeStartException.class, () -> ask(name, peerPort, more)).getMessage();
     }
 
-    /** Peer URLs of the founders, asked for by one who is none of them. */
+    /** Fetches the peer URLs of the initial members without registering, as a proxy does. */
     Future<List<String>> lookingOn() {
         return CompletableFuture.supplyAsync(() -> discovery("proxy", 1).peerUrls(), threads);
     }
 
-    /** What has been asked for, once it is there. */
+    /** Waits for a result, with a timeout. */
     static <T> T within(Future<T> answer) throws Exception {
         return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }

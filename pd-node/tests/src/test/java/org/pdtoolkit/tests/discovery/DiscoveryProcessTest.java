@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.process.Ports;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
-/** Real processes that are told where to find each other, not who they are. */
+/** Bootstraps real processes through discovery, without a static member list. */
 class DiscoveryProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NODES = 4;
@@ -70,7 +70,7 @@ class DiscoveryProcessTest {
         return node;
     }
 
-    /** Names of the members once all three have told theirs and one of them serves. */
+    /** Returns the member names once all three are published and a leader serves. */
     private Set<String> awaitCluster() {
         LocalCluster.await(
                 "cluster of three with a leader",
@@ -118,10 +118,10 @@ class DiscoveryProcessTest {
                 second.output());
     }
 
-    /** Until PD's members are seen through it. */
+    /** Waits until the proxy returns PD's member list. */
     private void awaitProxy(NodeProcess proxy) {
         LocalCluster.await(
-                "three members behind the proxy; it says " + proxy.output(),
+                "three members behind the proxy; its output: " + proxy.output(),
                 PATIENCE,
                 () ->
                         endpoints
@@ -183,7 +183,7 @@ class DiscoveryProcessTest {
             registry.put("/t/_config/size", "3");
             NodeProcess node = start(1, "--discovery=" + registry.url("t"));
             LocalCluster.await(
-                    "signing in",
+                    "registration",
                     PATIENCE,
                     () -> node.output().contains("waiting for the other founders: missing=2 of=3"));
             assertEquals(0, node.stop(), node.output());

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.tests.process.Ports;
 
-/** A name server that knows SRV records only. */
+/** A DNS server that serves only SRV records. */
 final class DnsStub implements AutoCloseable {
     private static final int SRV = 33;
     private static final int CLASS_IN = 1;
@@ -40,7 +40,7 @@ final class DnsStub implements AutoCloseable {
         new Thread(this::serve, "dns-stub").start();
     }
 
-    /** What --discovery-srv takes to ask this server. */
+    /** Returns the {@code --discovery-srv} value that queries this server. */
     String domain(String name) {
         return "dns://127.0.0.1:" + socket.getLocalPort() + "/" + name;
     }

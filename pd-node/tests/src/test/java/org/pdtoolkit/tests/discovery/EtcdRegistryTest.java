@@ -28,7 +28,7 @@ import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.Ports;
 
-/** Founders that find each other in the keys of a running node. */
+/** Tests etcd v3 discovery, with a running node as the registry. */
 class EtcdRegistryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -99,7 +99,7 @@ class EtcdRegistryTest {
         assertEquals(
                 new InitialCluster(expected, token),
                 asker.ask("m2", PORT + 2),
-                "who has signed in and lost nothing but its process is let in again");
+                "a registered node that restarts must be accepted again");
     }
 
     @Test
@@ -107,7 +107,7 @@ class EtcdRegistryTest {
         size("3");
         signedIn("fff1", "m1=http://127.0.0.1:1");
         Future<InitialCluster> asking = asker.asking("m2", PORT);
-        LocalCluster.await("signing in", PATIENCE, () -> members().size() == 2);
+        LocalCluster.await("registration", PATIENCE, () -> members().size() == 2);
         signedIn("fff4", "m3=http://127.0.0.1:3");
         signedIn("fff3", "m4=http://127.0.0.1:4");
         assertEquals(Set.of("m1", "m2", "m3"), within(asking).members().keySet());
@@ -159,7 +159,7 @@ class EtcdRegistryTest {
     void anEndpointThatIsDownIsAskedUntilItIsUp() throws Exception {
         size("2");
         Future<InitialCluster> asking = asker.asking("m1", PORT);
-        LocalCluster.await("signing in", PATIENCE, () -> members().size() == 1);
+        LocalCluster.await("registration", PATIENCE, () -> members().size() == 1);
         registry.kill();
         registry.start();
         signedIn("fff2", "m2=http://127.0.0.1:2");

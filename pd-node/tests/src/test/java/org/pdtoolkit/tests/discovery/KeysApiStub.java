@@ -20,16 +20,16 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.tests.process.Ports;
 
 /**
- * As much of etcd's old keys API as discovery uses: values, one level of directories, creation that
- * fails if the key is there, and long polls.
+ * The subset of etcd's v2 keys API that discovery uses: values, one level of directories,
+ * create-if-absent and long polls.
  */
 final class KeysApiStub implements AutoCloseable {
 
-    /** What goes wrong with the next requests. */
+    /** The fault to inject into subsequent requests. */
     enum Trouble {
         NONE,
         UNAVAILABLE,
-        /** A write is done, but its answer is lost. */
+        /** A write is applied, but its response is lost. */
         LOST_ANSWER,
         NOT_JSON
     }
@@ -82,10 +82,10 @@ final class KeysApiStub implements AutoCloseable {
         trouble = next;
     }
 
-    /** Waits until somebody has met the trouble. */
+    /** Waits until a request has hit the injected fault. */
     void awaitTroubled() throws InterruptedException {
         if (!troubled.await(30, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("nobody asked");
+            throw new IllegalStateException("no request hit the injected fault");
         }
     }
 
@@ -198,7 +198,7 @@ final class KeysApiStub implements AutoCloseable {
         }
     }
 
-    /** Entries of a token that others have signed in with, in this order. */
+    /** Registers other members under a token, in the given order. */
     synchronized void signedIn(String token, List<String> texts) {
         texts.forEach(text -> put("/" + token + "/" + Long.toHexString(0xfff0 + index), text));
     }

@@ -19,7 +19,10 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
-/** A running node whose keys are a registry, and who sets it up. Thread: one at a time. */
+/**
+ * A running node that acts as a discovery registry, with methods to populate it. Thread: one at a
+ * time.
+ */
 final class RegistryProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CALL_SECONDS = 5;
@@ -58,7 +61,7 @@ final class RegistryProcess implements AutoCloseable {
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext());
     }
 
-    /** Behind TLS; a caller that asks has to show a certificate of that authority. */
+    /** Returns a registry that uses TLS and requires a client certificate from the given CA. */
     static RegistryProcess secure(Path directory, Certificates certificates, String... flags)
             throws Exception {
         int port = Ports.free(2);
@@ -84,7 +87,7 @@ final class RegistryProcess implements AutoCloseable {
                                         .build()));
     }
 
-    /** Starts it and waits until it serves. */
+    /** Starts the node and waits until it serves. */
     void start() {
         node.start();
         LocalCluster.await(
@@ -105,7 +108,7 @@ final class RegistryProcess implements AutoCloseable {
         node.kill();
     }
 
-    /** Host and port. */
+    /** Returns {@code host:port}. */
     String address() {
         return "127.0.0.1:" + port;
     }
@@ -135,7 +138,7 @@ final class RegistryProcess implements AutoCloseable {
         put(prefix(token) + "members/" + id, text);
     }
 
-    /** Texts of those that have signed in. */
+    /** Returns the entries of the registered members. */
     List<String> members(String token) {
         RangeRequest request =
                 RangeRequest.newBuilder()
@@ -147,7 +150,7 @@ final class RegistryProcess implements AutoCloseable {
                 .toList();
     }
 
-    /** Where the registry of a token is. */
+    /** Returns the key prefix of a token. */
     static String prefix(String token) {
         return "/_etcd/registry/" + token + "/";
     }

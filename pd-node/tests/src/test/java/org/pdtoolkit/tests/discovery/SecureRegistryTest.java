@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthUserAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthUserGrantRoleRequest;
 
-/** A registry behind TLS that wants a certificate, a user and a password. */
+/** Tests a TLS registry that requires a client certificate, a user and a password. */
 class SecureRegistryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String TOKEN = "t";
@@ -84,7 +84,10 @@ class SecureRegistryTest {
         registry.close();
     }
 
-    /** Flags of who shows a certificate of one authority and trusts another one. */
+    /**
+     * Returns the flags of a node that presents the certificate of {@code shows} and trusts the CA
+     * of {@code trusts}.
+     */
     private static List<String> flags(String endpoint, TlsFiles shows, TlsFiles trusts) {
         return List.of(
                 "--discovery-endpoints=" + endpoint,
@@ -145,7 +148,10 @@ class SecureRegistryTest {
         }
     }
 
-    /** It may be the registry that is mistaken, and put right: so nobody gives up, but says why. */
+    /**
+     * The registry may be misconfigured and get fixed later, so the node logs the error and keeps
+     * retrying.
+     */
     @Test
     void whoTrustsAnotherAuthoritySaysSoAndGoesOnTrying() throws Exception {
         TlsFiles other = Certificates.issue().files(directory, true);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.tests.discovery.DnsStub.Target;
 
-/** Founders that SRV records name. */
+/** Tests discovery of the initial members from DNS SRV records. */
 class SrvTest {
     private static final String DOMAIN = "pd.test";
     private static final String PLAIN = "_etcd-server._tcp." + DOMAIN;

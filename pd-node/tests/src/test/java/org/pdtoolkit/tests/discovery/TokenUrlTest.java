@@ -23,7 +23,7 @@ import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.tests.discovery.KeysApiStub.Trouble;
 
-/** Founders that know only a token URL. */
+/** Tests etcd v2 discovery with a token URL. */
 class TokenUrlTest {
     @TempDir Path directory;
     private final KeysApiStub registry = new KeysApiStub();

@@ -1,2 +1,2 @@
-/** How the founders of a cluster find each other, against stand-ins for the services they ask. */
+/** Tests discovery of a cluster's initial members, against local registries and DNS stubs. */
 package org.pdtoolkit.tests.discovery;

@@ -54,8 +54,8 @@ import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 
 /**
- * Maintenance, members, users and roles through jetcd over TLS; at last with a token across a kill
- * of the leader.
+ * Tests maintenance, members, users and roles with jetcd over TLS. The last test uses a token
+ * across a leader kill.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -83,7 +83,7 @@ class JetcdAdminTest {
 
     // ---- maintenance --------------------------------------------------------------------------
 
-    /** First, since all know the leader: it made them ready. */
+    /** Runs first: all members have just become ready, so they all know the leader. */
     @Test
     @Order(1)
     void membersAgreeInTheirStatus() throws Exception {
@@ -122,13 +122,13 @@ class JetcdAdminTest {
                 refusal(maintenance.hashKV(cluster.processes().clientUrls().get(0), 1L << 40)));
     }
 
-    /** What all members say is the hash of the keys up to {@code revision}. */
+    /** Returns the hash of the keys up to {@code revision}, on which all members must agree. */
     private static int agreedHash(long revision) throws Exception {
         Set<Integer> hashes = new TreeSet<>();
         for (NodeProcess node : cluster.processes().nodes()) {
             String url = cluster.processes().clientUrl(node.name());
             try (Client one = cluster.clientOf(node.name())) {
-                // Has applied all that was written so far.
+                // A linearizable read waits until the member has applied all earlier writes.
                 get(one.getKVClient().get(bytes("hashed")));
                 HashKVResponse answer = get(one.getMaintenanceClient().hashKV(url, revision));
                 hashes.add(answer.getHash());
@@ -235,7 +235,7 @@ class JetcdAdminTest {
                 refusal(members.removeMember(learner.getId())));
     }
 
-    /** Where no process listens. */
+    /** Returns a URL on which no process listens. */
     private static URI peerUrl(String port) {
         String scheme = URI.create(cluster.processes().clientUrls().get(0)).getScheme();
         return URI.create(scheme + "://127.0.0.1:" + port);
@@ -249,7 +249,7 @@ class JetcdAdminTest {
             KV kv = users.alice().getKVClient();
             get(kv.put(bytes("a/1"), bytes("1")));
             get(users.root().getKVClient().put(bytes("b/1"), bytes("1")));
-            // Two grants that touch cover a range over both.
+            // Two adjacent grants together permit a range that spans both.
             assertEquals(2, get(kv.get(bytes("a/"), until("c/"))).getCount());
             assertEquals(DENIED, refusal(kv.get(bytes("a/"), until("c/0"))));
             assertEquals(DENIED, refusal(kv.get(bytes("c/"))));
@@ -275,7 +275,7 @@ class JetcdAdminTest {
         return GetOption.builder().withRange(bytes(end)).build();
     }
 
-    /** Whichever branch is taken. */
+    /** Permissions are checked for both branches, whichever is taken. */
     @Test
     void transactionsAreJudgedAsAWhole() throws Exception {
         Op mine = Op.put(bytes("a/1"), bytes("1"), PutOption.DEFAULT);
@@ -308,7 +308,8 @@ class JetcdAdminTest {
                             + " etcdserver: permission denied",
                     watched(users, "c/"));
             long lease = get(users.alice().getLeaseClient().grant(300)).getID();
-            // These services are clients of the store themselves: the code is lost.
+            // The lock and election services are themselves KV clients, so the status code becomes
+            // UNKNOWN.
             String denied = "UNKNOWN: etcdserver: permission denied";
             var locks = users.alice().getLockClient();
             assertEquals(denied, refusal(locks.lock(bytes("c"), lease)));
@@ -322,7 +323,10 @@ class JetcdAdminTest {
         }
     }
 
-    /** What alice sees of root's put under {@code prefix}, or why she does not. */
+    /**
+     * Returns the event that alice receives for root's put under {@code prefix}, or the error of
+     * her watch.
+     */
     private static String watched(JetcdUsers users, String prefix) throws Exception {
         ByteSequence key = bytes(prefix + "watched");
         long revision = get(users.root().getKVClient().put(key, key)).getHeader().getRevision();
@@ -343,7 +347,10 @@ class JetcdAdminTest {
         }
     }
 
-    /** Why an election cannot be observed; etcd ends the stream without a word. */
+    /**
+     * Observes an election and returns the outcome. etcd itself closes a rejected stream without an
+     * error.
+     */
     private static String observed(Client by, String election) throws Exception {
         CompletableFuture<String> outcome = new CompletableFuture<>();
         by.getElectionClient()
@@ -421,7 +428,8 @@ class JetcdAdminTest {
             assertEquals(wrong, refusal(unknown.getKVClient().get(bytes("a/1"))));
             get(users.alice().getKVClient().get(bytes("a/1")));
             get(users.root().getAuthClient().userChangePassword(bytes("alice"), bytes("new")));
-            // Her token is worth nothing any more, nor is what she would get another with.
+            // Her token is now invalid, and so are the credentials with which she would get a new
+            // one.
             assertEquals(wrong, refusal(users.alice().getKVClient().get(bytes("a/1"))));
             get(knows.getKVClient().get(bytes("a/1")));
             get(users.root().getAuthClient().userRevokeRole(bytes("alice"), bytes("role")));
@@ -446,14 +454,14 @@ class JetcdAdminTest {
             get(auth.userGrantRole(bytes("node"), bytes("role")));
             get(kv.put(bytes("a/1"), bytes("1")));
             assertEquals(DENIED, refusal(kv.put(bytes("c/1"), bytes("1"))));
-            // The token names the user who logged in.
+            // The user in the token takes precedence over the user in the certificate.
             get(users.root().getKVClient().put(bytes("c/1"), bytes("1")));
             get(auth.userDelete(bytes("node")));
             assertEquals(DENIED, refusal(kv.put(bytes("a/1"), bytes("1"))));
         }
     }
 
-    /** Everybody knows it, and no client has to log in again. */
+    /** Every member accepts the token, so no client has to authenticate again. */
     @Test
     @Order(Integer.MAX_VALUE)
     void aTokenOutlivesTheLeader() throws Exception {

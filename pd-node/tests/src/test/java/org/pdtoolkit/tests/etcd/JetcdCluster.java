@@ -25,11 +25,11 @@ import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 
-/** Three members that serve etcd's API alone, and clients of them. */
+/** Three members that serve only etcd's API, and jetcd clients for them. */
 final class JetcdCluster implements AutoCloseable {
     /**
-     * How members and clients speak; with TLS both show certificates of one authority, and clients
-     * are the user that theirs names, {@code node}, until they log in.
+     * The transport of members and clients. With TLS, both present certificates from one CA, and a
+     * client acts as its certificate's user, {@code node}, until it authenticates.
      */
     enum Transport {
         PLAIN,
@@ -89,22 +89,22 @@ final class JetcdCluster implements AutoCloseable {
         return processes;
     }
 
-    /** Of all members, asked in turn; closed with the cluster. */
+    /** Returns a round-robin client of all members, which is closed with the cluster. */
     Client client() {
         return client;
     }
 
-    /** Of these members, asked in turn. */
+    /** Returns a round-robin client of the given members. */
     Client client(List<String> urls) {
         return builder(urls).build();
     }
 
-    /** Of that member, which has no other one to go to. */
+    /** Returns a client of one member, without failover. */
     Client clientOf(String name) {
         return client(List.of(processes.clientUrl(name)));
     }
 
-    /** Of that member as long as it is there, then of the next one. */
+    /** Returns a builder for a client that uses the named member and fails over to the next. */
     ClientBuilder clientFrom(String name) {
         List<String> urls = urlsWithout(name);
         urls.add(0, processes.clientUrl(name));
@@ -117,14 +117,14 @@ final class JetcdCluster implements AutoCloseable {
         return builder;
     }
 
-    /** Client URLs of all members but one. */
+    /** Returns the client URLs of all members except the named one. */
     List<String> urlsWithout(String name) {
         List<String> urls = new ArrayList<>(processes.clientUrls());
         urls.remove(processes.clientUrl(name));
         return urls;
     }
 
-    /** Name of the member that says it is the leader. */
+    /** Returns the name of the member that reports itself as leader. */
     String leader() throws Exception {
         for (NodeProcess node : processes.nodes()) {
             StatusResponse status = status(client, node.name());
@@ -148,8 +148,8 @@ final class JetcdCluster implements AutoCloseable {
     }
 
     /**
-     * Tries what may be tried again until it is done. What is under way when the leader dies may
-     * have been carried out, or be lost with it and answered late.
+     * Retries an idempotent call until it succeeds. A call that is in flight when the leader dies
+     * may have been applied, or may be lost and fail only after a delay.
      */
     static void untilDone(String what, Supplier<CompletableFuture<?>> call) {
         LocalCluster.await(
@@ -162,12 +162,15 @@ final class JetcdCluster implements AutoCloseable {
                                 .join());
     }
 
-    /** What the server said, or else what the client makes of it. */
+    /** Returns the server's error, or else the client's own error. */
     static String refusal(CompletableFuture<?> future) {
         return refusal(assertThrows(ExecutionException.class, () -> get(future)).getCause());
     }
 
-    /** The KV client passes on what gRPC threw, the others wrap it, a login even twice. */
+    /**
+     * Unwraps a failure. jetcd's KV client throws gRPC's exception directly, the other clients wrap
+     * it once, and authentication wraps it twice.
+     */
     static String refusal(Throwable failure) {
         String text = failure.toString();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

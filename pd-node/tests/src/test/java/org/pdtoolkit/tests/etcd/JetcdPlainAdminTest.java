@@ -2,7 +2,7 @@ package org.pdtoolkit.tests.etcd;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same without TLS. */
+/** Runs {@link JetcdAdminTest} without TLS. */
 @Tag("long")
 class JetcdPlainAdminTest extends JetcdAdminTest {
     @Override

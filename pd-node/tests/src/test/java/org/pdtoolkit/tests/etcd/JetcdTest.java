@@ -59,8 +59,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.process.LocalCluster;
 
 /**
- * Keys, transactions, leases, watches, locks and elections through jetcd; at last all of them
- * across a kill of the leader.
+ * Tests keys, transactions, leases, watches, locks and elections with jetcd. The last test uses all
+ * of them across a leader kill.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -108,7 +108,7 @@ class JetcdTest {
             Lease leases = one.getLeaseClient();
             long id = lease(one);
             get(kv.put(key, bytes("2"), on(id)));
-            // The clocks run at the leader only: two of the three members have to ask it.
+            // Only the leader tracks lease expiry, so the two followers must forward this call.
             assertEquals(TTL, get(leases.keepAliveOnce(id)).getTTL());
             LeaseTimeToLiveResponse left =
                     get(leases.timeToLive(id, LeaseOption.builder().withAttachedKeys().build()));
@@ -220,7 +220,10 @@ class JetcdTest {
         get(election.resign(next));
     }
 
-    /** Those who wait are in the queue when their keys are there. */
+    /**
+     * Waits for {@code count} keys under the prefix. A lock or election waiter is queued once its
+     * key exists.
+     */
     private static void awaitKeys(Client client, String prefix, int count) throws Exception {
         KV kv = client.getKVClient();
         GetOption all = GetOption.builder().isPrefix(true).withCountOnly(true).build();
@@ -232,7 +235,10 @@ class JetcdTest {
 
     // ---- a killed leader ----------------------------------------------------------------------
 
-    /** What hangs on leases and who waits for it; and every event of every write, once. */
+    /**
+     * Leased keys, locks, elections and their waiters survive, and a watch receives each event
+     * exactly once.
+     */
     @Test
     @Order(Integer.MAX_VALUE)
     void nothingIsLostWhenTheLeaderIsKilled() throws Exception {
@@ -267,7 +273,7 @@ class JetcdTest {
         }
     }
 
-    /** Type and key of every event of the writes, as they come. */
+    /** Returns a list that collects the type and key of each event as it arrives. */
     private static List<String> watch(Client client, long from) {
         List<String> seen = Collections.synchronizedList(new ArrayList<>());
         WatchOption option = WatchOption.builder().isPrefix(true).withRevision(from).build();
@@ -283,14 +289,14 @@ class JetcdTest {
         return event.getEventType() + " " + event.getKeyValue().getKey();
     }
 
-    /** Tried more than once it has an effect but once. */
+    /** Creates a key, with retries that take effect only once. */
     private static void createAtLast(KV kv, ByteSequence key) {
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0));
         Op put = Op.put(key, key, PutOption.DEFAULT);
         JetcdCluster.untilDone("key " + key, () -> kv.txn().If(absent).Then(put).commit());
     }
 
-    /** A key on a lease, a lock and an election, with one who waits for each of the last two. */
+    /** A leased key, a lock and an election. The lock and the election each have one waiter. */
     private static final class Waiting {
         private final Client survivors;
         private final long lease;

@@ -2,7 +2,7 @@ package org.pdtoolkit.tests.etcd;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same over TLS. */
+/** Runs {@link JetcdTest} over TLS. */
 @Tag("long")
 class JetcdTlsTest extends JetcdTest {
     @Override

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A cluster with users: root, and alice, whose role lets her read and write a/…, read b/…, and
- * write w. Afterwards it has none, as before.
+ * Creates the users root and alice, and removes them on close. Alice's role may read and write a/…,
+ * read b/…, and write w.
  *
- * <p>All clients begin at one member: what one has changed the others see.
+ * <p>All clients start at the same member, so each sees the others' changes.
  */
 final class JetcdUsers implements AutoCloseable {
     private final JetcdCluster cluster;
@@ -31,7 +31,9 @@ final class JetcdUsers implements AutoCloseable {
     private final Client alice;
 
     /**
-     * @param first member that the clients ask, as long as it is there
+     * Creates the users.
+     *
+     * @param first the member that the clients use while it is up
      */
     JetcdUsers(JetcdCluster cluster, String first) throws Exception {
         this.cluster = cluster;
@@ -56,7 +58,7 @@ final class JetcdUsers implements AutoCloseable {
         get(auth.roleGrantPermission(bytes("role"), bytes(key), bytes(end), type));
     }
 
-    /** Does not log in. */
+    /** Returns a client that does not authenticate. */
     Client anonymous() {
         return anonymous;
     }
@@ -69,7 +71,7 @@ final class JetcdUsers implements AutoCloseable {
         return alice;
     }
 
-    /** Logs in when it has to. */
+    /** Returns a client that authenticates on demand. */
     Client client(String user, String password) {
         return cluster.clientFrom(first)
                 .user(bytes(user))
@@ -89,7 +91,7 @@ final class JetcdUsers implements AutoCloseable {
         };
     }
 
-    /** How often any of the clients has logged in, or tried to. */
+    /** Returns the number of authentication attempts by all clients. */
     int logins() {
         return logins.get();
     }

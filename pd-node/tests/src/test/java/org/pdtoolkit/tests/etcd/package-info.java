@@ -1,2 +1,2 @@
-/** etcd's unmodified Java client against clusters of real processes. */
+/** Runs etcd's unmodified Java client, jetcd, against clusters of real processes. */
 package org.pdtoolkit.tests.etcd;

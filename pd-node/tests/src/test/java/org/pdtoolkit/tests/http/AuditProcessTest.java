@@ -28,12 +28,15 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.wire.JsonTree;
 
-/** The audit log of real members, and their answers beside the API description. */
+/** Tests the audit log of real members, and checks their responses against the API description. */
 @Timeout(240)
 class AuditProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** A request with its body; below it a field that the record has, before and after. */
+    /**
+     * Pairs of lines: a request with its body, then a field of the audit record with its old and
+     * new value.
+     */
     private static final String CHANGES =
             """
             POST v1/config {"leader-schedule-limit":7}
@@ -68,7 +71,7 @@ class AuditProcessTest {
     @TempDir private Path directory;
     private HttpClient http = HttpClient.newHttpClient();
 
-    /** The member that is asked. */
+    /** The URL of the member that receives the requests. */
     private String url;
 
     /**
@@ -205,7 +208,7 @@ class AuditProcessTest {
                 checked++;
             }
         }
-        assertTrue(checked >= 70, "pages that answered: " + checked);
+        assertTrue(checked >= 70, "endpoints that responded: " + checked);
     }
 
     private static void assertFits(Object api, Object schema, Object value, String place) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.ScaleClient;
 import org.pdtoolkit.tests.process.LocalCluster;
 
-/** TiDB's requests for a table with its maximum of partitions, on a heap of 256 MiB. */
+/**
+ * Sends TiDB's requests for a table with the maximum number of partitions to a member with a 256
+ * MiB heap.
+ */
 @Tag("slow")
 class LargeRuleRequestsTest {
     private static final int PARTITIONS = 8_192;

@@ -1,2 +1,2 @@
-/** PD's HTTP pages, asked as PD was. */
+/** Tests PD's HTTP API on real processes. */
 package org.pdtoolkit.tests.http;

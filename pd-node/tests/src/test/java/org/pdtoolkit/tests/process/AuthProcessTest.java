@@ -102,11 +102,12 @@ class AuthProcessTest {
         try (EtcdSession alice = EtcdSession.withToken(url, token);
                 EtcdSession anonymous = EtcdSession.anonymous(url)) {
             alice.kv().put(put("a/1", "1"));
-            // Two grants that touch cover a range over both.
+            // Two adjacent grants together permit a range that spans both.
             assertEquals(1, alice.kv().range(range("a", "c")).getCount());
             assertEquals(DENIED, EtcdSession.refusal(() -> alice.kv().range(range("a", "d"))));
             assertEquals(DENIED, EtcdSession.refusal(() -> alice.kv().put(put("c", "1"))));
-            // Inner transactions are judged with the outer one, whichever branch is taken.
+            // Permissions for nested transactions are checked with the outer one, whichever branch
+            // is taken.
             RequestOp.Builder forbidden = RequestOp.newBuilder().setRequestPut(put("c", "1"));
             RequestOp.Builder inner =
                     RequestOp.newBuilder()
@@ -226,7 +227,10 @@ class AuthProcessTest {
         }
     }
 
-    /** Far above the bound the connection itself refuses, in words of its own. */
+    /**
+     * Checks the message size limit. Far above the limit, the transport rejects the message with
+     * its own error.
+     */
     private static void messagesAreBounded(EtcdSession session) {
         for (int bytes : new int[] {2_200_000, 8_500_000, 30_000_000}) {
             PutRequest put =

@@ -22,14 +22,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators and strangers get wrong: a clear answer, the right status, nothing lost. */
+/**
+ * Operator mistakes and invalid client input produce a clear error and the right status, and lose
+ * no data.
+ */
 class BadInputTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int GARBAGE_CONNECTIONS = 10_000;
 
     @TempDir static Path shared;
 
-    /** One member, for what must leave it as it is. */
+    /** A one-member cluster, shared by the tests that must not affect it. */
     private static LocalCluster lone;
 
     @TempDir Path directory;
@@ -97,10 +100,10 @@ class BadInputTest {
                                 "--peer-urls=http://127.0.0.1:" + (port + 1)));
         assertEquals(1, second.await(30));
         refusedCleanly(second, shared.resolve("pd1").resolve("data").toString());
-        assertTrue(lone.leader().isPresent(), "the first node must not notice");
+        assertTrue(lone.leader().isPresent(), "the first node must be unaffected");
     }
 
-    /** As in etcd: once a data dir holds a member, nobody can talk it into being another one. */
+    /** As in etcd, flags cannot change the identity of the member in an existing data directory. */
     @Test
     void aDataDirKeepsItsMemberWhateverTheFlagsSay() {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
@@ -150,7 +153,7 @@ class BadInputTest {
         random.nextBytes(bytes);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(bytes);
-            // An abortive end: ten thousand sockets must not wait out their last state.
+            // Close with a reset, so that ten thousand sockets do not stay in TIME_WAIT.
             socket.setSoLinger(true, 0);
         }
     }

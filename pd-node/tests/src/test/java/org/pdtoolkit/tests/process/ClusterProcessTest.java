@@ -18,8 +18,8 @@ import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 
 /**
- * What may happen to a cluster of three: restart, kill -9, pause, transfer, a member that was away
- * for long. Each test leaves all members running.
+ * Tests a three-member cluster with restarts, kill -9, pauses, leader transfers and a member that
+ * lags far behind. Each test leaves all members running.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterProcessTest {
@@ -33,7 +33,10 @@ class ClusterProcessTest {
 
     private LocalCluster cluster;
 
-    /** Storage backend of each member. Side by side, each has every part to play. */
+    /**
+     * Returns the storage backend of each member. In a mixed cluster, each backend takes every
+     * role.
+     */
     List<String> storages() {
         return List.of("file", "h2", "file");
     }
@@ -49,7 +52,7 @@ class ClusterProcessTest {
         cluster.close();
     }
 
-    /** {@link StaticClusterTest} shows that of one member and of five. */
+    /** {@link StaticClusterTest} covers the same for one and five members. */
     @Test
     @Tag("long")
     void itKeepsItsIdsThroughARestart() {
@@ -67,7 +70,7 @@ class ClusterProcessTest {
         requireNothingLost(FailoverBench.run(cluster, new Plan(20, 5, 10, killed -> {})));
     }
 
-    /** So that every member is killed as the leader. */
+    /** Transfers leadership to the next member, so that every member is killed while it leads. */
     private void letTheNextLead(int killed) {
         cluster.transferLeader(cluster.nodes().get(killed).name(), PATIENCE);
     }
@@ -92,7 +95,7 @@ class ClusterProcessTest {
         writer.close();
         behind.start();
         LocalCluster.await("a snapshot installed", PATIENCE, () -> snapshots(behind) > snapshots);
-        // With the third member gone, the one that was behind is needed for every write.
+        // With the third member down, every write needs the member that was behind.
         third.kill();
         cluster.awaitLeader(PATIENCE);
         assertEquals(List.of(), writer.lost());

@@ -34,7 +34,10 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
-/** Three members serve through unreadable records and through a crash in a large change. */
+/**
+ * A three-member cluster keeps serving despite unreadable records and a crash during a large
+ * change.
+ */
 class ContainmentProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String API = "/pd/api/v1/";
@@ -116,7 +119,7 @@ class ContainmentProcessTest {
                 .build();
     }
 
-    /** Returns the status, a blank and the body. */
+    /** Returns the status and the body, separated by a space. */
     private static String send(String url, String method) {
         try {
             HttpResponse<String> response =
@@ -130,7 +133,7 @@ class ContainmentProcessTest {
         }
     }
 
-    /** Repeats a request while a busy machine keeps the leader from serving it. */
+    /** Sends a request, and retries while the leader is unavailable on a busy machine. */
     private static String ok(String method, String path) {
         String[] response = {""};
         LocalCluster.await(
@@ -231,7 +234,7 @@ class ContainmentProcessTest {
                         .mapToObj(ContainmentProcessTest::labelRule)
                         .collect(Collectors.joining(",", "{\"sets\":[", "]}"));
         try (TsoClient client = new TsoClient(cluster.endpoints(), 1).start()) {
-            LocalCluster.await("a change under way", PATIENCE, () -> killLeaderDuring(body));
+            LocalCluster.await("a change in progress", PATIENCE, () -> killLeaderDuring(body));
 
             String rules = ok("GET", API + "config/region-label/rules");
             assertEquals(PARTITIONS, rules.split("\"id\": \"p", -1).length - 1);

@@ -7,16 +7,18 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Inside a member: a file in which a test says what the woven classes are to do. */
+/** Runs inside a member and polls a file through which a test controls the instrumented classes. */
 public final class ControlFile {
     private static final long POLL_NANOS = 10_000_000;
 
     private ControlFile() {}
 
     /**
-     * Tells the text of the file at once and then all the time; empty while there is no file.
+     * Passes the file's content to the callback, immediately and then repeatedly. The content is
+     * empty while the file does not exist.
      *
-     * @param property with the path of the file; without it nothing is told
+     * @param property the system property with the file's path; if it is not set, the callback is
+     *     never called
      */
     public static void follow(String property, Consumer<String> told) {
         String name = System.getProperty(property);

@@ -22,7 +22,9 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
-/** A node with default settings refuses writes before its heap is full, and goes on from there. */
+/**
+ * A node with default settings rejects writes before its heap is full, and can recover afterwards.
+ */
 class FullHeapTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String FULL =
@@ -49,7 +51,10 @@ class FullHeapTest {
         fillEmptyAndFillAgain(storage, arguments, List.of(), 2_048);
     }
 
-    /** As etcdctl asks for it. One step a second would take a hundred seconds. */
+    /**
+     * Uses a non-physical compaction, as etcdctl does. At one step per second it would take 100
+     * seconds, which exceeds the timeout.
+     */
     @Test
     void aCompactionThatIsNotWaitedForMakesSpaceWithoutFurtherWrites() {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, ALONE);
@@ -129,7 +134,9 @@ class FullHeapTest {
         return EtcdSession.refusal(() -> session.kv().txn(txn.build()));
     }
 
-    /** All keys, the first {@code limit} of them with their values. */
+    /**
+     * Returns a request that counts all keys and reads the first {@code limit} with their values.
+     */
     private static RangeRequest keys(int limit) {
         return RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setLimit(limit).build();
     }

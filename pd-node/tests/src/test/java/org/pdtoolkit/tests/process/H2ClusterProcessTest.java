@@ -3,7 +3,7 @@ package org.pdtoolkit.tests.process;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** All members with one backend. */
+/** Runs {@link ClusterProcessTest} with the H2 backend on all members. */
 @Tag("long")
 class H2ClusterProcessTest extends ClusterProcessTest {
     @Override

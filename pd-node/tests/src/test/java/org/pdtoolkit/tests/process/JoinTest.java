@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 
-/** The cases of PD's {@code --join}, one by one, with real processes. */
+/** Tests each case of PD's {@code --join} with real processes. */
 class JoinTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int END_SECONDS = 60;
@@ -71,7 +71,7 @@ class JoinTest {
         return directory.resolve(name).resolve("data");
     }
 
-    /** A member that joins what {@code join} says. */
+    /** Returns a member with {@code join} as the value of {@code --join}. */
     private NodeProcess member(String name, int port, String join) {
         NodeProcess node =
                 new NodeProcess(
@@ -102,7 +102,7 @@ class JoinTest {
             throw new AssertionError(
                     late.getMessage()
                             + "; it "
-                            + (node.isAlive() ? "runs" : "has ended")
+                            + (node.isAlive() ? "runs" : "has exited")
                             + "\n"
                             + node.output()
                             + "\npd1:\n"
@@ -165,7 +165,7 @@ class JoinTest {
         refused(node, "join self is forbidden");
     }
 
-    /** One member becomes two, then three; the first goes on without a restart. */
+    /** Grows the cluster from one member to two, then three, without restarting the first. */
     private NodeProcess newMembersJoinOneAfterTheOther() {
         long pid = cluster.nodes().get(0).pid();
         NodeProcess second = startedMember("pd2");
@@ -176,14 +176,17 @@ class JoinTest {
         return second;
     }
 
-    /** A cluster with a place for the member whose ports begin there. */
+    /**
+     * Adds a member that is not started yet, with ports from {@code port}, and returns its peer
+     * URL.
+     */
     private String added(int port) {
         String peerUrl = "http://127.0.0.1:" + (port + 1);
         members().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
         return peerUrl;
     }
 
-    /** What a member that joins keeps once it is added. */
+    /** Writes the {@code join} file that a joining member persists once it has been added. */
     private void keepJoined(String peerUrl) throws IOException {
         Files.createDirectories(dataDir("pd2"));
         Files.writeString(
@@ -191,8 +194,9 @@ class JoinTest {
     }
 
     /**
-     * Added, but it failed before its first entry: the file in its data dir tells the way. The
-     * cluster counts on it already: were it to give up, nothing would work any more.
+     * A member that crashed after being added, but before its first log entry, resumes from its
+     * {@code join} file. The member already counts towards the quorum, so the cluster would stay
+     * unavailable if it gave up.
      */
     @Test
     void whoFailedAfterBeingAddedGoesOnAndWaitsForABusyCluster()
@@ -209,7 +213,10 @@ class JoinTest {
         assertEquals(2, list().size());
     }
 
-    /** Killed, or cut off, between being added and keeping the answer: its place is its own. */
+    /**
+     * A member that was killed or disconnected after being added, but before it persisted the
+     * response, reuses its entry in the member list.
+     */
     @Test
     void whoNeverHeardThatItWasAddedTakesItsPlace() {
         int port = Ports.free(2);
@@ -220,7 +227,7 @@ class JoinTest {
         assertEquals(2, list().size());
     }
 
-    /** The same without that file: nobody can tell whose place it is. */
+    /** An unstarted member with a different peer URL blocks further joins. */
     private void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
         members()
                 .memberAdd(

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The JVM that {@code scripts/pd-node} starts. */
+/** Tests the JVM flags that {@code scripts/pd-node} sets. */
 class LauncherTest {
     @ParameterizedTest
     @CsvSource({"1g, 512, 512", "16g, 8192, 8192", "256g, 28000, 32768"})

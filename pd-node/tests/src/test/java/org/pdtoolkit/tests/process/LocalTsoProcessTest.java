@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 
-/** Real processes in three datacentres, each with timestamps of its own, under load. */
+/** Tests local TSO under load, with real processes in three datacentres. */
 class LocalTsoProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<String> DATACENTRES = List.of("dc-1", "dc-2", "dc-3");
@@ -28,7 +28,7 @@ class LocalTsoProcessTest {
     private LocalCluster cluster;
     private final Map<String, String> places = new LinkedHashMap<>();
 
-    /** One client for the whole cluster, then one for each datacentre. */
+    /** One client for global timestamps, followed by one per datacentre. */
     private final List<TsoClient> clients = new ArrayList<>();
 
     @Test
@@ -52,7 +52,7 @@ class LocalTsoProcessTest {
             cluster.awaitLeader(PATIENCE);
             for (String each : DATACENTRES) {
                 LocalCluster.await(
-                        "allocator at home in " + each,
+                        "local allocator in " + each,
                         PATIENCE,
                         () -> each.equals(places.get(allocator(each))));
             }
@@ -72,7 +72,7 @@ class LocalTsoProcessTest {
         check();
     }
 
-    /** Name of the member that serves a datacentre; empty for none. */
+    /** Returns the name of a datacentre's TSO allocator, or an empty string if there is none. */
     private String allocator(String datacentre) {
         return cluster.endpoints()
                 .allocatorUrl(datacentre)
@@ -99,7 +99,7 @@ class LocalTsoProcessTest {
         awaitAnswers();
     }
 
-    /** Stops all of a datacentre's processes; they wake with what they knew before. */
+    /** Pauses all processes of a datacentre, so that they later resume with stale state. */
     private void cutOff(String datacentre) {
         List<NodeProcess> away =
                 cluster.nodes().stream()
@@ -107,7 +107,7 @@ class LocalTsoProcessTest {
                         .toList();
         away.forEach(NodeProcess::pause);
         LocalCluster.await(
-                "allocator elsewhere",
+                "allocator in another datacentre",
                 PATIENCE,
                 () -> {
                     String name = allocator(datacentre);
@@ -116,7 +116,7 @@ class LocalTsoProcessTest {
         awaitAnswers();
         away.forEach(NodeProcess::resume);
         LocalCluster.await(
-                "allocator back home",
+                "allocator back in its datacentre",
                 PATIENCE,
                 () -> datacentre.equals(places.get(allocator(datacentre))));
         awaitAnswers();
@@ -131,7 +131,7 @@ class LocalTsoProcessTest {
         for (int i = 1; i < clients.size(); i++) {
             TsoHistory local = clients.get(i).history();
             assertEquals(List.of(), TsoHistory.violations(List.of(global, local)));
-            assertTrue(local.size() >= 300, "answers: " + local.size());
+            assertTrue(local.size() >= 300, "responses: " + local.size());
         }
     }
 }

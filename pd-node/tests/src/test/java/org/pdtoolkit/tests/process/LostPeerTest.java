@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose machine vanishes without a word, and comes back. */
+/**
+ * Tests members whose machine becomes unreachable without closing its connections, and then
+ * returns.
+ */
 class LostPeerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration NOTICED = Duration.ofSeconds(5);
@@ -22,7 +25,10 @@ class LostPeerTest {
 
     @TempDir Path directory;
 
-    /** One machine with two members, one with the third: both sides must notice. */
+    /**
+     * Two members run on one side of the link and one on the other. Both sides must detect the
+     * partition.
+     */
     @Test
     void aCutCableIsNoticedAndAMendedOneUsedAtOnce() {
         try (Cable cable = layCable()) {
@@ -100,7 +106,10 @@ class LostPeerTest {
         return Pattern.compile(Pattern.quote(text)).matcher(node.output()).results().count();
     }
 
-    /** As a pod does: Java would remember the old address for half a minute. */
+    /**
+     * The member returns with a new IP address, as a Kubernetes pod does. By default Java would
+     * cache the old address for 30 seconds.
+     */
     @Test
     void aMemberIsFoundUnderTheNewAddressOfItsName() throws IOException {
         int port = Ports.free(4);

@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.pdpb.Region;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
 
-/** Most stores are lost for good, and people bring the cluster back with pdctl. */
+/** Tests unsafe recovery with pdctl after most stores are permanently lost. */
 class LostStoresTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int REGIONS = 3;
@@ -94,7 +94,7 @@ class LostStoresTest {
                 .getRegionsList();
     }
 
-    /** Numbers of the stores that PD has not removed, by their ids. */
+    /** Returns the simulator's number of each store that PD has not removed, by store id. */
     private Map<Long, Integer> numbers() {
         GetAllStoresRequest request =
                 GetAllStoresRequest.newBuilder()
@@ -109,7 +109,10 @@ class LostStoresTest {
         return numbers;
     }
 
-    /** Where a region's voters are, such as {@code 1 3}; ? is a store that was removed. */
+    /**
+     * Returns the store numbers of a region's voters, such as {@code 1 3}, with ? for a removed
+     * store.
+     */
     private static String voters(Region region, Map<Long, Integer> numbers) {
         return region.getRegion().getPeersList().stream()
                 .filter(peer -> peer.getRole() == PeerRole.Voter)
@@ -119,7 +122,7 @@ class LostStoresTest {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Whether every key has a region, and each of them all its replicas there. */
+    /** Returns whether the regions cover all keys and each has its replicas on the given stores. */
     private boolean replicatedOn(String wanted) {
         Map<Long, Integer> numbers = numbers();
         ByteString end = ByteString.EMPTY;
@@ -162,10 +165,13 @@ class LostStoresTest {
         return Pdctl.run(cluster, words);
     }
 
-    /** Before, they count as connected, and PD does not give them up. */
+    /**
+     * Waits until {@code count} stores are Disconnected. PD rejects the recovery while they count
+     * as connected.
+     */
     private void awaitSilence(int count) {
         LocalCluster.await(
-                count + " stores that PD has not heard of for long",
+                count + " disconnected stores",
                 PATIENCE,
                 () -> {
                     LockSupport.parkNanos(PAUSE_NANOS);
@@ -189,7 +195,7 @@ class LostStoresTest {
 
     private void awaitRecovery(String text) {
         LocalCluster.await(
-                "\"" + text + "\" in the course of the recovery",
+                "\"" + text + "\" in the recovery progress",
                 PATIENCE,
                 () -> pdctl("unsafe", "remove-failed-stores", "show").contains(text));
     }
@@ -217,7 +223,10 @@ class LostStoresTest {
         LocalCluster.await("three replicas of each region", PATIENCE, () -> replicatedOn("1 2 3"));
     }
 
-    /** Its successor knows nothing of the recovery: people ask again, and nothing is in the way. */
+    /**
+     * The new leader has no recovery state, so the operator must be able to start the recovery
+     * again.
+     */
     @Test
     @Tag("long")
     void theLeaderOfPdIsKilledInTheMiddle() throws IOException {

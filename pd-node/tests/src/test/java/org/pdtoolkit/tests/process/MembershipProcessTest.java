@@ -33,7 +33,9 @@ import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberPromoteRequest;
 
-/** Members come and go under load: no acknowledged write is lost, no timestamp repeated. */
+/**
+ * Adds and removes members under load. No acknowledged write may be lost and no timestamp repeated.
+ */
 class MembershipProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Duration STEADY = Duration.ofSeconds(4);
@@ -119,7 +121,7 @@ class MembershipProcessTest {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new TsoClient(endpoints, i).start());
         }
-        await("the names of the founders", () -> started() == FOUNDERS);
+        await("the names of the initial members", () -> started() == FOUNDERS);
         awaitLoad("three members");
     }
 
@@ -133,7 +135,10 @@ class MembershipProcessTest {
         startedNanos = System.nanoTime();
     }
 
-    /** Changes are refused so long anyway; the full load is back when they are made. */
+    /**
+     * Waits, with throttled load, until the peers have been connected long enough for membership
+     * changes to be accepted. The change itself then runs under full load.
+     */
     private void awaitSteadyLinks() {
         endpoints.awaitQuietly(
                 "steady links",
@@ -146,7 +151,7 @@ class MembershipProcessTest {
         await(name + " among the members", () -> named(name).isPresent());
     }
 
-    /** As etcd's operators do it; it is promoted only once it has caught up. */
+    /** Adds a learner with etcd's procedure, and promotes it once it has caught up. */
     private void addLearner(String name) {
         awaitSteadyLinks();
         await("a cluster healthy enough", () -> answered(() -> add(name)));
@@ -171,7 +176,7 @@ class MembershipProcessTest {
                 () -> named(name).filter(m -> !m.getIsLearner()).isPresent());
     }
 
-    /** Its disk is gone: it may not come back as itself, only as a new member. */
+    /** Replaces a member that has lost its disk. The node may rejoin only as a new member. */
     private void replaceAfterLoss(String name) {
         NodeProcess lost = nodes.get(name);
         lost.kill();
@@ -193,7 +198,7 @@ class MembershipProcessTest {
         LocalCluster.await(what, PATIENCE, condition);
     }
 
-    /** Every client gets an answer that it asked for after this call. */
+    /** Waits until every client has a response to a request that was sent after this call. */
     private void awaitLoad(String with) {
         int writes = writer.acknowledged() + 50;
         TsoClient.awaitMore(clients, 50, PATIENCE);
@@ -237,7 +242,7 @@ class MembershipProcessTest {
         }
     }
 
-    /** Name of the PD leader, as it says itself. */
+    /** Returns the name of the PD leader, as reported by that member itself. */
     private Optional<String> leader() {
         return ports.keySet().stream()
                 .filter(
@@ -301,7 +306,10 @@ class MembershipProcessTest {
         }
     }
 
-    /** Through PD's HTTP API, once the others are connected for long enough. */
+    /**
+     * Removes a member through PD's HTTP API, once the other members have been connected long
+     * enough.
+     */
     private void remove(String name) {
         await("a removal of " + name, () -> removed(name));
         assertTrue(named(name).isEmpty());
@@ -319,7 +327,7 @@ class MembershipProcessTest {
             if (answer.statusCode() == 200) {
                 assertEquals("\"removed, pd: " + name + "\"\n", answer.body());
             }
-            // The answer to an earlier call may have been late.
+            // An earlier call may have succeeded although its response timed out.
             return answer.statusCode() == 200 || answer.statusCode() == 404;
         } catch (IOException e) {
             return false;

@@ -25,13 +25,13 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
-/** {@code pd-node storage} as a process, on the data dirs of real nodes. */
+/** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
 class OfflineToolTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int TOOL_SECONDS = 60;
     private static final int IN_USE = 4;
 
-    /** Data dir of a node that has stopped; only read. */
+    /** The data directory of a stopped node. Tests only read it. */
     private static Path written;
 
     @TempDir private Path directory;
@@ -68,7 +68,10 @@ class OfflineToolTest {
         }
     }
 
-    /** For what only tells what other commands have done; that needs no process. */
+    /**
+     * Runs a command in this JVM. Used only to inspect the results of other commands, which needs
+     * no separate process.
+     */
     private static String look(String command, Path data) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
@@ -80,8 +83,8 @@ class OfflineToolTest {
     }
 
     /**
-     * The node goes on from a copy in another backend: its writes are there, and its timestamps
-     * only grow.
+     * A node starts from a copy of its data in another backend. Its writes are preserved and its
+     * timestamps keep increasing.
      */
     @ParameterizedTest
     @MethodSource("backends")
@@ -120,7 +123,10 @@ class OfflineToolTest {
         }
     }
 
-    /** Looks into a data dir and takes it to another backend both ways. */
+    /**
+     * Inspects a data directory and copies it to another backend, once by export and import and
+     * once by convert.
+     */
     private Path copied(Path data, String backend) {
         Path copy = directory.resolve("copy");
         Path export = directory.resolve("node.export");
@@ -161,7 +167,10 @@ class OfflineToolTest {
         return client.history();
     }
 
-    /** The import reads from a pipe that gives all but the end, so it is killed in the middle. */
+    /**
+     * The import reads from a pipe that withholds the end of the input, so the kill happens
+     * mid-import.
+     */
     @ParameterizedTest
     @MethodSource("backends")
     void aKilledImportLeavesNoDirectoryAndCanBeRepeated(String backend)
@@ -177,10 +186,13 @@ class OfflineToolTest {
             try (OutputStream out = Files.newOutputStream(pipe)) {
                 out.write(stream, 0, stream.length - 1);
                 Path unfinished = directory.resolve("copy.importing").resolve("data");
-                LocalCluster.await("a begun import", PATIENCE, () -> Files.exists(unfinished));
+                LocalCluster.await(
+                        "an import in progress", PATIENCE, () -> Files.exists(unfinished));
                 String running = run(IN_USE, "import", export, "--data-dir", copy, "--to", backend);
                 assertTrue(running.contains("another import"), running);
-                assertTrue(killed.isAlive(), "it ended by itself: " + killed.output());
+                assertTrue(
+                        killed.isAlive(),
+                        "the import exited before it was killed: " + killed.output());
                 killed.kill();
             }
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /** Runs pdctl as a shell would. */
 final class Pdctl {
-    /** Maven packages it before this module's tests begin. */
+    /** Maven packages pdctl before this module's tests run. */
     private static final Path LIB = Path.of("../../pdctl/target/dist/lib").toAbsolutePath();
 
     private Pdctl() {}
@@ -20,7 +20,7 @@ final class Pdctl {
         Assumptions.assumeTrue(Files.isDirectory(LIB), "pdctl is not packaged: " + LIB);
     }
 
-    /** Returns the exit code, a blank and the output. */
+    /** Returns the exit code and the output, separated by a space. */
     static String run(LocalCluster cluster, String... words) {
         List<String> command =
                 new ArrayList<>(

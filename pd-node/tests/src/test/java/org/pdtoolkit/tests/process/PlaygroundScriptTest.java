@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How {@code scripts/playground} manages stores, with shell scripts in their place. */
+/** Tests how {@code scripts/playground} manages stores, with shell scripts as fake stores. */
 class PlaygroundScriptTest {
     private static final Path SCRIPT = Path.of("..", "..", "scripts", "playground");
 
@@ -46,7 +46,7 @@ class PlaygroundScriptTest {
                 new ProcessBuilder("bash", "-c", "exec -a \"$0\" sleep 600", title).start();
         pretended.add(process);
         Files.writeString(directory.resolve(name + "/pid"), process.pid() + "\n");
-        // Until then it is still called bash.
+        // Until the exec, the process is still named bash.
         LocalCluster.await(
                 "a process with that name",
                 Duration.ofSeconds(20),
@@ -102,8 +102,7 @@ class PlaygroundScriptTest {
         Said stop = playground("--stop-store", "2");
         assertEquals(0, stop.exit(), stop.text());
         assertTrue(
-                stop.text().startsWith("playground: simulated-store-2 has stopped; "),
-                stop.text());
+                stop.text().startsWith("playground: simulated-store-2 has stopped; "), stop.text());
         assertTrue(stop.text().contains("pdctl -u http://127.0.0.1:23001 watch "), stop.text());
         assertEquals(1, stop.text().lines().count());
         assertTrue(Files.exists(stopped));
@@ -118,7 +117,7 @@ class PlaygroundScriptTest {
         assertTrue(twice.text().contains("simulated-store-2 is already running"), twice.text());
     }
 
-    /** A process has no command line for a moment whenever it becomes another program. */
+    /** A process's command line is briefly empty during each exec. */
     @Test
     void aProcessOnItsWayFromScriptToJavaIsNotTakenForEnded() throws Exception {
         String again = "exec bash -c \"$0\" \"$0\" \"$1\"";
@@ -141,7 +140,10 @@ class PlaygroundScriptTest {
         assertTrue(none.text().contains("there is no store 5"), none.text());
     }
 
-    /** A member serves; the stores are not started yet, and what runs as java then is a script. */
+    /**
+     * Sets up a fake serving member without stores. The lines become the script that replaces the
+     * java binary.
+     */
     private void serveWithout(String... java) throws IOException {
         pretended.remove(0).destroyForcibly();
         Files.delete(directory.resolve("stores/pid"));
@@ -209,7 +211,7 @@ class PlaygroundScriptTest {
         Process start = begin();
         Path pid = directory.resolve("stores/pid");
         LocalCluster.await("the stores", Duration.ofSeconds(20), () -> Files.exists(pid));
-        // That of the process would close what it still says.
+        // Process.destroy() would also close the output stream.
         start.toHandle().destroy();
         Said said = end(start);
 

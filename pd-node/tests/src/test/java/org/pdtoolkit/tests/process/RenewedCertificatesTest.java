@@ -38,8 +38,8 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
 /**
- * A cluster gets certificates of a new authority while clients write all the time, in the order
- * that operators are told: trust both authorities, replace the certificates, forget the old one.
+ * Rotates a cluster to a new CA under continuous writes, in the documented order: trust both CAs,
+ * replace the certificates, remove the old CA.
  */
 class RenewedCertificatesTest {
     private static final long PAUSE_NANOS = 40_000_000;
@@ -53,11 +53,13 @@ class RenewedCertificatesTest {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean writing = true;
 
-    /** What a client shows now, and whom it trusts. */
+    /** The clients' current certificate and trusted CAs. */
     private volatile Identity client;
 
     private record Identity(KeyManagerFactory keys, List<X509Bundle> trusted) {
-        /** Once for all connections: a key store takes longer to make than a handshake. */
+        /**
+         * Shared by all connections, because building a key store takes longer than a handshake.
+         */
         Identity(X509Bundle shown, List<X509Bundle> trusted) throws Exception {
             this(shown.toKeyManagerFactory(), trusted);
         }
@@ -105,14 +107,15 @@ class RenewedCertificatesTest {
             awaitMoreWrites();
 
             trust(files, oldAuthority, newAuthority);
-            // Until every member has seen it, one may still refuse what the others show.
+            // Until every member has reloaded the CA file, a member may reject the others' new
+            // certificates.
             TimeUnit.SECONDS.sleep(3);
             write(files, newNode);
             client = new Identity(newNode, List.of(oldAuthority, newAuthority));
             long end = System.nanoTime() + GONE.toNanos();
             for (String url : everyUrl(cluster)) {
                 while (!shownAt(url).equals("CN=new")) {
-                    assertTrue(System.nanoTime() < end, url + " still shows " + shownAt(url));
+                    assertTrue(System.nanoTime() < end, url + " still presents " + shownAt(url));
                     TimeUnit.MILLISECONDS.sleep(50);
                 }
             }
@@ -148,7 +151,10 @@ class RenewedCertificatesTest {
         Files.writeString(files.authority().orElseThrow(), text);
     }
 
-    /** One after the other, as a copy does it: for a moment they do not belong together. */
+    /**
+     * Writes the files one at a time, as cp would, so the key and the certificate briefly do not
+     * match.
+     */
     private static void write(TlsFiles files, X509Bundle node) throws Exception {
         Files.writeString(files.certificate(), node.getCertificatePathPEM());
         TimeUnit.MILLISECONDS.sleep(300);
@@ -167,7 +173,7 @@ class RenewedCertificatesTest {
         LocalCluster.await("more writes", PATIENCE, () -> written.get() >= wanted);
     }
 
-    /** A client that keeps its connection. */
+    /** Runs a client that keeps one connection open. */
     private void stay(String url) {
         try {
             ManagedChannel channel = connect(url);
@@ -180,7 +186,7 @@ class RenewedCertificatesTest {
         }
     }
 
-    /** A client that connects for each call. */
+    /** Runs a client that opens a new connection for each call. */
     private void comeAndGo(String url) {
         while (writing) {
             try {
@@ -249,7 +255,7 @@ class RenewedCertificatesTest {
         return urls;
     }
 
-    /** The name in the certificate that a port shows. */
+    /** Returns the name in the certificate that a port presents. */
     private String shownAt(String url) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(

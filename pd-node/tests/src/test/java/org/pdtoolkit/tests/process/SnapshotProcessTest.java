@@ -43,7 +43,7 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.KeyValue;
 
-/** {@code pd-node snapshot} as a process, from and to clusters of processes. */
+/** Runs {@code pd-node snapshot} as a process, to save and restore clusters of real processes. */
 class SnapshotProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int TOOL_SECONDS = 60;
@@ -57,9 +57,9 @@ class SnapshotProcessTest {
     private int commands;
 
     /**
-     * A snapshot taken of a follower while others write is the whole store as of one revision; a
-     * cluster of three new members goes on from it, and so does a single one whose revisions are
-     * raised. What is no snapshot makes no member.
+     * A snapshot taken from a follower during writes holds the whole store at one revision. Three
+     * new members can be restored from it, and so can a single member with a bumped revision.
+     * Restoring a file that is not a snapshot creates no member.
      */
     @Test
     void newMembersGoOnFromASnapshotTakenUnderWrites() throws Exception {
@@ -120,7 +120,7 @@ class SnapshotProcessTest {
         return EtcdSession.withToken(url, EtcdSession.login(url, user, password));
     }
 
-    /** Keys with a history, a lease, users, a role; from then on nobody may without a token. */
+    /** Creates keys with history, a lease, users and a role, and then enables authentication. */
     private static void fill(String url) {
         try (EtcdSession session = EtcdSession.anonymous(url)) {
             for (int i = 1; i <= 3; i++) {
@@ -147,7 +147,7 @@ class SnapshotProcessTest {
         }
     }
 
-    /** Returns how many writes were acknowledged before the snapshot was asked for. */
+    /** Returns how many writes were acknowledged before the snapshot was requested. */
     private static int saveUnderWrites(LocalCluster cluster, Path file) throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         AtomicBoolean enough = new AtomicBoolean();
@@ -169,7 +169,8 @@ class SnapshotProcessTest {
                     PATIENCE,
                     () -> acknowledged.get() >= WRITES || writer.isCompletedExceptionally());
             before = acknowledged.get();
-            // A snapshot is of what this member has applied: by then, all of these.
+            // A snapshot holds only applied entries. This linearizable read waits until the member
+            // has applied all acknowledged writes.
             session.kv().range(RangeRequest.newBuilder().setKey(utf8("history")).build());
             try (OutputStream out = Files.newOutputStream(file)) {
                 var blobs = session.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
@@ -202,7 +203,10 @@ class SnapshotProcessTest {
         return Long.parseLong(status.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
     }
 
-    /** All writes from the first to some later one, none left out. */
+    /**
+     * Asserts that the keys are a gapless prefix of the writes, with at least {@code atLeast}
+     * entries.
+     */
     private static void requireWrites(List<KeyValue> found, int atLeast) {
         List<String> written =
                 found.stream()
@@ -215,7 +219,7 @@ class SnapshotProcessTest {
         }
     }
 
-    // ---- what has become of it ------------------------------------------------------------------
+    // ---- checks of the restored cluster
 
     private static void assertGoesOn(
             LocalCluster cluster, long oldCluster, long revision, List<KeyValue> expected)
@@ -252,7 +256,7 @@ class SnapshotProcessTest {
         }
     }
 
-    /** The watch sees what happened in the old cluster and what happens in this one. */
+    /** A watch receives the events of both the old cluster and the restored one. */
     private static void assertAliceMayReadHistory(String url) throws Exception {
         try (EtcdSession alice = login(url, "alice", "secret")) {
             assertEquals(List.of("v1", "v2", "v3"), values(watchHistory(alice)));
@@ -267,7 +271,7 @@ class SnapshotProcessTest {
         }
     }
 
-    /** The first that a watch from the first revision of the old cluster on is told. */
+    /** Returns the first response of a watch that starts at the old cluster's first revision. */
     private static WatchResponse watchHistory(EtcdSession session) throws Exception {
         BlockingClientCall<WatchRequest, WatchResponse> watch = session.watch();
         watch.write(
@@ -304,7 +308,7 @@ class SnapshotProcessTest {
 
     // ---- the tool -------------------------------------------------------------------------------
 
-    /** The flags of a member, as the tool takes them. */
+    /** Returns the arguments that restore one member. */
     private static List<String> restoration(
             LocalCluster cluster, int member, Path file, String... more) {
         List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));

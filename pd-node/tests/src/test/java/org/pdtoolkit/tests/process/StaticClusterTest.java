@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
-/** Clusters of other sizes than three start cold, and again. */
+/** Bootstraps and restarts clusters with sizes other than three. */
 class StaticClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     @TempDir Path directory;
 
-    /** Storage backend of each member. */
+    /** Returns the storage backend of each member, for each cluster. */
     static Stream<List<String>> clusters() {
         return Stream.of(List.of("file"), List.of("h2"), List.of("h2", "file", "h2", "file", "h2"));
     }
@@ -48,7 +48,7 @@ class StaticClusterTest {
         assertEquals(id, cluster.endpoints().clusterId());
     }
 
-    /** Members once all of them have published their client URLs. */
+    /** Returns the members once all have published their client URLs. */
     private static Set<Member> published(LocalCluster cluster) {
         int size = cluster.nodes().size();
         String url = cluster.clientUrls().get(0);

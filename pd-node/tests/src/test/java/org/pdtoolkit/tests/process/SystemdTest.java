@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
 
 /**
- * Nodes as systemd runs them, with this class in systemd's place; and the unit, as far as systemd's
- * own tools judge it without running it.
+ * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
+ * file statically with systemd-analyze.
  */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 class SystemdTest {
@@ -32,7 +32,7 @@ class SystemdTest {
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");
     private static final String WATCHDOG_MICROS = "4000000";
 
-    /** systemd-analyze counts in tenths of its scale from 0, safe, to 10. */
+    /** In tenths of systemd-analyze's exposure scale, which goes from 0 (safe) to 10. */
     private static final int EXPOSURE_MAX = 30;
 
     @TempDir Path directory;
@@ -85,9 +85,7 @@ class SystemdTest {
         }
     }
 
-    /**
-     * Otherwise a script that starts three members one after the other never comes to the second.
-     */
+    /** Otherwise a script that starts three members in sequence would block on the first. */
     @Test
     void theFirstOfThreeIsReadyWithoutTheOthers() {
         int port = Ports.free(6);
@@ -140,8 +138,10 @@ class SystemdTest {
     @Test
     void theUnitHasNoMistakesAndGivesTheNodeLittleRoom() throws Exception {
         assumeTrue(
-                new File("/usr/bin/systemd-analyze").canExecute(), "there is no systemd-analyze");
-        // It looks for what the unit starts, which on this machine lies elsewhere.
+                new File("/usr/bin/systemd-analyze").canExecute(),
+                "systemd-analyze is not installed");
+        // systemd-analyze checks that the unit's executable exists, so point the unit at this
+        // checkout.
         String unit = Files.readString(UNIT).replace("/opt/pd-toolkit/", ROOT + "/");
         Path installed = Files.writeString(directory.resolve("pd-node@pd1.service"), unit);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** A certificate does not turn TLS on: the scheme of the URL does, on either port. */
+/** On both ports, the URL scheme enables TLS; configuring a certificate does not. */
 class TlsPerUrlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -43,7 +43,7 @@ class TlsPerUrlTest {
         try (NodeProcess node = new NodeProcess("m1", flags, directory.resolve("log"))) {
             node.start();
             LocalCluster.await(
-                    "member ready; it says " + node.output(),
+                    "ready member; its output: " + node.output(),
                     PATIENCE,
                     () -> node.output().contains("ready to serve client requests"));
             assertAnswers(certificates, clientUrl + "/version", "\"etcdserver\":");

@@ -9,13 +9,15 @@ import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import net.bytebuddy.dynamic.ClassFileLocator;
 
-/** Changed classes of the product, to be put before all others. */
+/** A jar of instrumented server classes that goes first on the class path. */
 public final class WovenJar {
     private WovenJar() {}
 
     /**
-     * @param changed code by the names of the classes
-     * @param called the class of the tests that they call
+     * Writes the jar.
+     *
+     * @param changed bytecode by class name
+     * @param called the test class that the instrumented code calls
      */
     public static void write(Path jar, Map<String, byte[]> changed, Class<?> called)
             throws IOException {

@@ -58,8 +58,8 @@ import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
 /**
- * etcd's clients through a proxy in front of three members, of which each is killed and then each
- * is replaced by another one.
+ * Runs etcd clients through a proxy in front of three members. Each member is killed in turn, and
+ * later replaced.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdProxyTest {
@@ -95,7 +95,10 @@ class EtcdProxyTest {
                 name, directory, "--proxy=" + mode, initialCluster(), QUICK[0], QUICK[1]);
     }
 
-    /** The flag that names the founders, which is all that a proxy is told. */
+    /**
+     * Returns the flag with the initial members, which is all that the proxy knows about the
+     * cluster.
+     */
     private static String initialCluster() {
         return cluster.arguments(0).stream()
                 .filter(flag -> flag.startsWith("--initial-cluster="))
@@ -197,7 +200,7 @@ class EtcdProxyTest {
         return GetOption.builder().isPrefix(true).build();
     }
 
-    /** Key and revision of every event under a prefix, as it comes. */
+    /** Collects the key and revision of each event under a prefix as it arrives. */
     private static Watch.Watcher watch(
             Client of, String prefix, long from, Collection<String> seen) {
         WatchOption option = WatchOption.builder().isPrefix(true).withRevision(from).build();
@@ -250,7 +253,7 @@ class EtcdProxyTest {
                 get(kv.get(bytes("load/"), newestLast())).getKvs().stream()
                         .map(EtcdProxyTest::text)
                         .toList();
-        assertEquals(all, seen, "no event is lost, doubled or out of order");
+        assertEquals(all, seen, "events must not be lost, duplicated or reordered");
         Set<String> keys =
                 all.stream().map(t -> t.substring(0, t.indexOf('@'))).collect(Collectors.toSet());
         Set<String> lost = new HashSet<>(load.acknowledged());
@@ -275,17 +278,17 @@ class EtcdProxyTest {
 
             @Override
             public void onError(Throwable failure) {
-                // Shows in the answers that do not come.
+                // The test detects this through the missing responses.
             }
 
             @Override
             public void onCompleted() {
-                // Shows in the answers that do not come.
+                // The test detects this through the missing responses.
             }
         };
     }
 
-    /** Kills it, sees that both writers go on without it, and brings it back. */
+    /** Kills a member, checks that both writers continue, and restarts the member. */
     private static String killUnderLoad(String url, WriteLoad load) {
         NodeProcess node = cluster.nodes().get(cluster.clientUrls().indexOf(url));
         node.kill();
@@ -321,7 +324,7 @@ class EtcdProxyTest {
         assertEquals(bytes("2"), get(kv.get(bytes("new"))).getKvs().get(0).getValue());
     }
 
-    /** Starts one that joins through the proxy, which it takes for a member. */
+    /** Starts a member that joins through the proxy's URL. */
     private static String join(String name) {
         int port = Ports.free(2);
         String url = "http://127.0.0.1:" + port;
@@ -339,11 +342,11 @@ class EtcdProxyTest {
                         directory.resolve(name).resolve("log"));
         joined.add(node);
         node.start();
-        await(name + " serving; it says " + node.output(), () -> answers(url));
+        await(name + " serving; its output: " + node.output(), () -> answers(url));
         return url;
     }
 
-    /** Through the proxy, and waits for the end of the member's process. */
+    /** Removes a member through the proxy, and waits for its process to exit. */
     private static void remove(String name, String url) {
         MemberRemoveRequest request =
                 MemberRemoveRequest.newBuilder()
@@ -363,7 +366,7 @@ class EtcdProxyTest {
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    // ---- the members, asked without a proxy
+    // ---- direct calls to the members
 
     private static StatusResponse status(String url) {
         return MaintenanceGrpc.newBlockingStub(cluster.endpoints().channel(url))

@@ -33,8 +33,8 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
- * PD's calls and pages through a proxy. A member that does not lead passes HTTP on to the leader by
- * itself, and gRPC if the client names the leader, as PD's clients do.
+ * Tests PD's gRPC and HTTP APIs through a proxy. A follower always forwards HTTP requests to the
+ * leader. It forwards gRPC calls only if the client names the leader, as PD's clients do.
  */
 class PdProxyTest {
     private static final int CALL_SECONDS = 20;
@@ -131,7 +131,7 @@ class PdProxyTest {
 
             @Override
             public void onCompleted() {
-                // All answers have been counted.
+                // All responses have already been recorded.
             }
         };
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 
-/** A node in proxy mode as a process of its own, and an HTTP client of it. Thread: any. */
+/** A proxy-mode node in a separate process, with an HTTP client for it. Thread: any. */
 final class ProxyProcess implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -27,9 +27,11 @@ final class ProxyProcess implements AutoCloseable {
     private final Path dataDir;
 
     /**
-     * @param directory of its data and its log
-     * @param scheme of its client URL
-     * @param http what its URL is asked with
+     * Creates a proxy without starting it.
+     *
+     * @param directory directory for its data and log
+     * @param scheme scheme of its client URL
+     * @param http the client for requests to the proxy
      */
     ProxyProcess(String name, Path directory, String scheme, HttpClient http, List<String> flags) {
         this.url = scheme + "://127.0.0.1:" + Ports.free(1);
@@ -47,11 +49,11 @@ final class ProxyProcess implements AutoCloseable {
                 name, directory, "http", HttpClient.newHttpClient(), List.of(flags));
     }
 
-    /** Starts it and waits until its port is open. */
+    /** Starts the proxy and waits until its port is open. */
     ProxyProcess start() {
         process.start();
         LocalCluster.await(
-                "open port; it says " + process.output(),
+                "open proxy port; its output: " + process.output(),
                 PATIENCE,
                 () -> {
                     try {
@@ -63,7 +65,7 @@ final class ProxyProcess implements AutoCloseable {
         return this;
     }
 
-    /** Waits until it forwards to exactly these URLs. */
+    /** Waits until the proxy forwards to exactly these URLs. */
     ProxyProcess awaitEndpoints(Set<String> urls) {
         LocalCluster.await(
                 "list of " + urls + ", it is " + endpoints(),
@@ -84,7 +86,7 @@ final class ProxyProcess implements AutoCloseable {
         return process;
     }
 
-    /** Where it forwards to now, as it says itself. */
+    /** Returns the endpoints that the proxy currently reports. */
     Set<String> endpoints() {
         String body = get("/v2/config/local/proxy").body();
         String list = body.substring(body.indexOf('[') + 1, body.indexOf(']')).replace("\"", "");

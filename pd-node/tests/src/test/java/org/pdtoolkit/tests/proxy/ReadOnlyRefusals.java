@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
-/** What a read-only proxy refuses and what it does not, asked of a real one. */
+/** Checks which requests a real read-only proxy rejects and which it forwards. */
 final class ReadOnlyRefusals {
     private ReadOnlyRefusals() {}
 

@@ -34,7 +34,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
-/** Proxies in front of a member that speaks TLS only and wants to see certificates. */
+/** Tests proxies in front of a TLS-only member that requires client certificates. */
 class SecureProxyTest {
     private static final int SECONDS = 60;
     private static final String UNTRUSTED = "PKIX path";
@@ -94,7 +94,7 @@ class SecureProxyTest {
         return member.clientUrls().get(0);
     }
 
-    /** The flag that names the member's peer URL. */
+    /** Returns the flag with the member's peer URL. */
     private static String byPeerUrl() {
         return member.arguments(0).stream()
                 .filter(flag -> flag.startsWith("--initial-cluster="))
@@ -114,7 +114,7 @@ class SecureProxyTest {
         }
     }
 
-    /** TLS ends at the proxy. */
+    /** The client uses plaintext; only the connection from the proxy to the member uses TLS. */
     @Test
     void clientsInTheClearReachMembersBehindTls() throws Exception {
         try (ProxyProcess proxy =

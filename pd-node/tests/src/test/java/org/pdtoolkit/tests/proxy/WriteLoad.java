@@ -15,8 +15,8 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
 
 /**
- * Writes through a proxy, over gRPC and over HTTP, and remembers which writes were acknowledged. A
- * write that failed is never tried again, so each key is written at most once.
+ * Writes through a proxy over gRPC and HTTP, and records which writes were acknowledged. A failed
+ * write is never retried, so each key is written at most once.
  */
 final class WriteLoad implements AutoCloseable {
     private static final int CALL_SECONDS = 10;
@@ -33,7 +33,7 @@ final class WriteLoad implements AutoCloseable {
     private volatile String lastFailure = "none";
 
     private interface Put {
-        /** Whether it was acknowledged. */
+        /** Writes a key and returns whether the write was acknowledged. */
         boolean of(String key) throws InterruptedException;
     }
 
@@ -91,7 +91,7 @@ final class WriteLoad implements AutoCloseable {
         }
     }
 
-    /** Waits until both ways have carried more writes. */
+    /** Waits for further acknowledged writes over both gRPC and HTTP. */
     void awaitMore(int writes) {
         long grpcBefore = count("grpc");
         long httpBefore = count("http");
@@ -105,7 +105,7 @@ final class WriteLoad implements AutoCloseable {
         return acknowledged.stream().filter(key -> key.startsWith(prefix + name)).count();
     }
 
-    /** Keys of all acknowledged writes; complete once closed. */
+    /** Returns the keys of all acknowledged writes. The set is complete after {@link #close}. */
     Set<String> acknowledged() {
         return acknowledged;
     }

@@ -1,2 +1,2 @@
-/** Proxy mode with real processes: what passes through, what survives, what is refused. */
+/** Tests proxy mode with real processes: forwarding, member failures and rejected requests. */
 package org.pdtoolkit.tests.proxy;

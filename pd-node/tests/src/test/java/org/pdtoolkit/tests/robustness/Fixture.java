@@ -49,7 +49,7 @@ final class Fixture {
                     "micro-service",
                     "cluster-version");
 
-    /** Settings that are not shown while they have their default. */
+    /** Settings that the API omits while they have their default value. */
     private static final Map<String, Object> HIDDEN =
             Map.of(
                     "schedule.halt-scheduling",
@@ -70,6 +70,8 @@ final class Fixture {
     private String leader;
 
     /**
+     * Creates the fixture.
+     *
      * @param listener URL of a socket that this test owns
      */
     Fixture(SmallCluster cluster, String listener) {
@@ -80,7 +82,7 @@ final class Fixture {
         this.defaults = (Map<?, ?>) json(V1 + "/config");
     }
 
-    /** Returns a target for each setting that the cluster and its schedulers show. */
+    /** Returns a target for each setting that the cluster and its schedulers expose. */
     List<Target> settings() {
         List<Target> targets = new ArrayList<>();
         BiConsumer<String, Object> general =

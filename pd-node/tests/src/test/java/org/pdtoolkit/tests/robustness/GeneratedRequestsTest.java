@@ -56,7 +56,10 @@ class GeneratedRequestsTest {
     private static final int USUAL_WEIGHT = 8;
     private static final String RESIGN = "/pd/api/v1/leader/resign";
 
-    /** Targets that wait for an event or for stores. The client gives up on them early. */
+    /**
+     * Targets that block until an event occurs or stores respond. The client uses a short timeout
+     * for them.
+     */
     private static final Pattern WAITING =
             Pattern.compile(
                     "(?i)watch|observe|/lock$|campaign|SyncRegions"
@@ -68,7 +71,7 @@ class GeneratedRequestsTest {
                     "(?i)snapshot$|defragment|/hash|/metrics|openapi|swagger|health$|/audit$"
                             + "|cache/regions");
 
-    /** Targets that change what the {@code regions} thread works on. */
+    /** Targets that change the state of the {@code regions} thread. */
     private static final Pattern CENTRAL =
             Pattern.compile("Heartbeat|PutStore|ReportBuckets|POST .*/operators|POST .*/rule$");
 
@@ -85,8 +88,9 @@ class GeneratedRequestsTest {
     private long seed;
 
     /**
-     * Shares the machine with other tests, so elections are slow. A stall of the consensus thread
-     * alone shows only if it outlasts them; the long run has the default timings.
+     * Uses long election timeouts, because it shares the machine with other tests. A stall of only
+     * the consensus thread is therefore detected only if it exceeds them. The long run uses the
+     * default timeouts.
      */
     @Test
     @Tag("slow")
@@ -248,7 +252,7 @@ class GeneratedRequestsTest {
                         gaps.stream().mapToLong(TimestampWatch.Gap::stalledMillis).max().orElse(0));
     }
 
-    /** Makes the leader resign, or kills it, and returns it when another member leads. */
+    /** Makes the leader resign, or kills it, and returns its process once another member leads. */
     private NodeProcess changeLeader(boolean resign) {
         LocalCluster members = cluster.members();
         NodeProcess former = members.node(members.awaitLeader(PATIENCE));

@@ -43,8 +43,8 @@ final class HttpGenerator {
     /**
      * Returns a target that changes one setting.
      *
-     * @param name nested objects are separated by dots
-     * @param current its value, in the form of {@link JsonTree}
+     * @param name the setting's path, with dots between nested objects
+     * @param current the current value, as a {@link JsonTree}
      */
     static Target setting(String route, String name, Object current) {
         return new Target(

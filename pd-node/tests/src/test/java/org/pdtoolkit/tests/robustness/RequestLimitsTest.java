@@ -35,7 +35,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
 
-/** The limits of LIMITS.md, on a leader, a follower and a proxy with heaps of 256 MiB. */
+/** Tests the limits in LIMITS.md on a leader, a follower and a proxy with heaps of 256 MiB. */
 @Tag("slow")
 class RequestLimitsTest {
     private static final String RULES = "/pd/api/v1/config/rules";
@@ -106,7 +106,7 @@ class RequestLimitsTest {
 
     @Test
     void concurrentLargeBodiesShareTheHeap() throws Exception {
-        // Each is within the limit and takes 50 MB once it is parsed.
+        // Each body is within the size limit and takes 50 MB once it is parsed.
         String body = "[" + "{\"a\":{}},".repeat(250_000) + "{}]" + " ".repeat(4 << 20);
         String url = cluster.leaderUrl();
         Set<Integer> statuses =

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The counts of a run by target, and what it found. Thread: any. */
+/** The request counts of a run by target, and the bugs that the run found. Thread: any. */
 final class Results {
-    /** How the JDK's exceptions read when a handler passes their message on to the client. */
+    /** Matches JDK exception messages that a handler has leaked to the client. */
     private static final Pattern UNCAUGHT =
             Pattern.compile(
                     "internal error|Application error processing"

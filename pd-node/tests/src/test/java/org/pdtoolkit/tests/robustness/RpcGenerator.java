@@ -38,8 +38,9 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 /** Generates gRPC calls and requests to the JSON gateway from the protobuf descriptors. */
 final class RpcGenerator {
     /**
-     * Begins every key of the key-value APIs. It sorts after PD's own keys, so no write or range
-     * deletion reaches those: a client that may delete them can stop the cluster by design.
+     * The prefix of every key sent to the key-value APIs. It sorts after PD's own keys, so no write
+     * or range deletion reaches those: a client that may delete them can stop the cluster by
+     * design.
      */
     static final ByteString KEY_PREFIX = ByteString.copyFromUtf8("~");
 
@@ -185,7 +186,7 @@ final class RpcGenerator {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             return message(field.getMessageType(), path, index, depth + 1);
         }
-        // A wrong cluster id ends every call at its first check.
+        // Rarely use a wrong cluster id, because it fails every call at the first check.
         boolean bad = (!path.endsWith("cluster_id") || values.oneIn(20)) && values.bad(path);
         return switch (field.getJavaType()) {
             case INT -> (int) (bad ? values.badInteger() : integer(path, index));

@@ -33,7 +33,9 @@ final class Sender implements AutoCloseable {
     }
 
     /**
-     * @param error the status and message of a refusal
+     * The outcome of a request.
+     *
+     * @param error the status and message if the request was rejected
      */
     record Outcome(Result result, String error) {
         static final Outcome ACCEPTED = new Outcome(Result.ACCEPTED, "");

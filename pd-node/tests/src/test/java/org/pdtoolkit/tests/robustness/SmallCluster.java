@@ -43,14 +43,17 @@ final class SmallCluster implements AutoCloseable {
                     "-XX:+UseG1GC",
                     "-XX:CompileThresholdScaling=1");
 
-    /** With these flags a member connects to its peers only, whatever stores register. */
+    /**
+     * With these flags a member connects only to its peers, never to the addresses of registered
+     * stores.
+     */
     private static final List<String> FLAGS =
             List.of("--sync-store-config=false", "--bcrypt-cost=4", "--log-level=warn");
 
     private static final Pattern STACK_TRACE =
             Pattern.compile("(?m)^(?!\tat |\t?Caused by).*(\n\tat .*){1,10}");
 
-    /** Keeps the leader in office when a busy machine pauses a member for a few seconds. */
+    /** Prevents an election when a busy machine pauses a member for a few seconds. */
     static final String[] SLOW_ELECTIONS = {"--election-interval=5s", "--lease=15"};
 
     private final LocalCluster members;

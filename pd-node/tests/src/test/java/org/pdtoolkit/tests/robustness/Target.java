@@ -11,6 +11,8 @@ record Target(String name, Function<Values, Request> generator) {
     sealed interface Request permits Http, Rpc {}
 
     /**
+     * An HTTP request.
+     *
      * @param body one character for each byte
      */
     record Http(String method, String target, String body) implements Request {}

@@ -30,7 +30,7 @@ final class TimestampWatch implements AutoCloseable {
             Pattern.compile(
                     "client|peer-[0-9]|consensus|apply|cluster|timer|VM Thread|tso-client|grpc-");
 
-    /** A time without a timestamp. */
+    /** An interval in which no timestamp was received. */
     record Gap(long millis, long starvedMillis, String lastError) {
         long stalledMillis() {
             return millis - starvedMillis;
@@ -46,14 +46,14 @@ final class TimestampWatch implements AutoCloseable {
 
     TimestampWatch(LocalCluster cluster) {
         this.cluster = cluster;
-        // Connections of its own, as a real client has.
+        // Use separate connections, as a real client does.
         endpoints = new PdEndpoints(cluster.clientUrls());
         client = new TsoClient(endpoints, 1).start();
         TsoClient.awaitMore(List.of(client), 1, SmallCluster.PATIENCE);
         thread.start();
     }
 
-    /** Waits for further timestamps, then returns and forgets the gaps so far. */
+    /** Waits for further timestamps, then returns and clears the recorded gaps. */
     List<Gap> takeGaps() {
         TsoClient.awaitMore(List.of(client), 20, SmallCluster.PATIENCE);
         List<Gap> taken = List.copyOf(gaps);
@@ -72,7 +72,7 @@ final class TimestampWatch implements AutoCloseable {
             if (client.answered() != answered) {
                 answered = client.answered();
                 if (delaysBefore != null) {
-                    // Until the first sample, only this thread's own lateness is known.
+                    // Before the first sample, only this thread's own scheduling delay is known.
                     long late = Math.max(0, sampledAt - progressAt - GAP_NANOS_MIN - POLL_NANOS);
                     long starved = late + longestIncrease(delaysBefore, runQueueDelays());
                     gaps.add(

@@ -23,7 +23,7 @@ final class Values {
     static final int REGIONS = 12;
     static final long FIRST_REGION = 10;
 
-    /** Stands in a string for bytes that are not UTF-8; see {@link #withRawBytes}. */
+    /** A marker in a string that is later replaced by invalid UTF-8; see {@link #withRawBytes}. */
     private static final String NOT_UTF8 = "<no-utf8>";
 
     private static final double[] BAD_RATES = {0, 0.03, 0.1, 0.1, 0.3, 0.6};
@@ -128,11 +128,11 @@ final class Values {
     record Row(Pattern pattern, List<String> values, boolean pinned) {}
 
     /**
-     * What requests may refer to.
+     * The ids and addresses that requests may refer to.
      *
      * @param listener URL of a socket that this test owns
      * @param firstStore the first of {@link #STORES} consecutive store ids
-     * @param learner member id
+     * @param learner a learner's member id
      */
     record World(long clusterId, String listener, long firstStore, long learner) {}
 
@@ -219,7 +219,7 @@ final class Values {
         return oneIn(4) && bad(path);
     }
 
-    /** Returns the length of a list; only one at the top of a request becomes very long. */
+    /** Returns a list length. Only top-level lists of a request become very long. */
     int length(String path, int depth) {
         if (oneIn(2) && bad(path)) {
             return depth <= 1 && oneIn(30) ? 2_000 : any(List.of(0, 0, 4, depth <= 2 ? 20 : 5));

@@ -33,6 +33,8 @@ final class Bank implements AutoCloseable {
     private final Map<String, Integer> failures = new ConcurrentSkipListMap<>();
 
     /**
+     * An account.
+     *
      * @param transfers number of committed transfers from or to the account
      */
     record Account(long balance, long transfers) {
@@ -103,7 +105,7 @@ final class Bank implements AutoCloseable {
             commit(to, start, commit);
             return outcome;
         } catch (RuntimeException e) {
-            // The primary key decides; the next reader resolves the lock that is left.
+            // The primary key determines the outcome. The next reader resolves the remaining lock.
             count(e);
             return outcome;
         }

@@ -12,8 +12,8 @@ import org.tikv.kvproto.Metapb;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /**
- * What the client asks PD, in our words. JUnit looks at the methods of test classes in JVMs without
- * the client too, so its types stay in here.
+ * Wraps the PD calls of TiKV's Java client. JUnit also inspects test classes in JVMs that lack the
+ * client, so the client's types must not appear outside this class.
  *
  * <p>Thread: any.
  */
@@ -23,7 +23,7 @@ final class TikvClient implements AutoCloseable {
     private final TiSession session;
     private final PDClient pd;
 
-    /** A region and the store that leads it; keys in hexadecimal form, which keeps their order. */
+    /** A region and its leader's store. Keys are in hex, which preserves their order. */
     record Found(long regionId, String startKey, String endKey, long leaderStore) {
         boolean contains(String key) {
             return key.compareTo(startKey) >= 0 && (endKey.isEmpty() || key.compareTo(endKey) < 0);
@@ -38,7 +38,7 @@ final class TikvClient implements AutoCloseable {
         pd = session.getPDClient();
     }
 
-    /** The client gives a call up after half a minute, whatever happens to the cluster. */
+    /** Returns a backoff that fails a call after 30 seconds, whatever happens to the cluster. */
     private static BackOffer patience() {
         return ConcreteBackOffer.newCustomBackOff(PATIENCE_MILLIS);
     }
@@ -76,7 +76,10 @@ final class TikvClient implements AutoCloseable {
         return pd.getStore(patience(), id).getAddress();
     }
 
-    /** Protects what is younger than a timestamp; returns up to where garbage may be collected. */
+    /**
+     * Sets a service GC safe point at {@code timestamp}, and returns the minimum service safe
+     * point.
+     */
     long protect(String service, long seconds, long timestamp) {
         return pd.updateServiceGCSafePoint(service, seconds, timestamp, patience());
     }

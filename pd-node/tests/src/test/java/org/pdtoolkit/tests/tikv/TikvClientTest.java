@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 
-/** Three members and simulated stores, asked by TiKV's Java client as it comes. */
+/** Runs TiKV's unmodified Java client against three members with simulated stores. */
 @Tag("tikv-client")
 class TikvClientTest {
     private static final long PAUSE_NANOS = 2_000_000;
@@ -129,7 +129,7 @@ class TikvClientTest {
                         timestamps.add(client.timestamp());
                         assertTrue(client.byKey("6b").contains("6b"));
                         answers.incrementAndGet();
-                        // Members that start need the processor too.
+                        // Leave CPU time for members that are restarting.
                         LockSupport.parkNanos(PAUSE_NANOS);
                     }
                     return timestamps;

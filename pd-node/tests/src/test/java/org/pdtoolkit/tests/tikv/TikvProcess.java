@@ -12,7 +12,10 @@ final class TikvProcess implements AutoCloseable {
     private static final Path PLAYGROUND_CONFIG =
             Path.of("..", "..", "scripts", "playground-tikv.toml");
 
-    /** Splits and repairs that take gigabytes and half an hour by default happen in a minute. */
+    /**
+     * Makes splits and replica repairs happen within a minute. With the defaults they need
+     * gigabytes of data and half an hour.
+     */
     private static final String SMALL_REGIONS =
             """
 

@@ -1,5 +1,6 @@
 /**
- * TiKV's Java client against a cluster. It carries etcd's client and more in old versions, so its
- * tests have the tag {@code tikv-client}, and a JVM with a class path of their own.
+ * Runs TiKV's Java client against a cluster. The client bundles old versions of etcd's client and
+ * other libraries, so its tests have the tag {@code tikv-client} and run in a JVM with a separate
+ * class path.
  */
 package org.pdtoolkit.tests.tikv;

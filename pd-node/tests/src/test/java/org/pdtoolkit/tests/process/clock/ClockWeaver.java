@@ -11,14 +11,14 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.pool.TypePool;
 import org.pdtoolkit.tests.process.WovenJar;
 
-/** Makes the members' clock one that {@link WrongClock} sets off. */
+/** Instruments the members' wall clock to add the offset from {@link WrongClock}. */
 final class ClockWeaver {
-    /** What placement reads the time from. */
+    /** The clock that the placement module reads. */
     private static final String CLOCK = "org.pdtoolkit.server.SystemClock";
 
     private ClockWeaver() {}
 
-    /** Writes a jar with the changed clock, to be put before all others. */
+    /** Writes a jar with the instrumented clock, which goes first on the class path. */
     static void writeJar(Path jar) throws IOException {
         ClassFileLocator classes =
                 ClassFileLocator.ForClassLoader.of(WrongClock.class.getClassLoader());

@@ -3,11 +3,11 @@ package org.pdtoolkit.tests.process.clock;
 import org.pdtoolkit.tests.process.ControlFile;
 
 /**
- * Runs inside a member and sets its wall clock off by the milliseconds that its control file holds,
- * at any time.
+ * Runs inside a member and offsets its wall clock by the milliseconds in a control file. The offset
+ * can change at any time.
  */
 public final class WrongClock {
-    /** System property with the path of the control file; without it the clock is right. */
+    /** System property with the path of the control file. Without it, the offset is 0. */
     static final String CONTROL_FILE = "clock.control";
 
     private static volatile long offMillis;
@@ -19,7 +19,7 @@ public final class WrongClock {
 
     private WrongClock() {}
 
-    /** Called from the woven clock. */
+    /** Returns the current offset. Called by the instrumented clock. */
     public static long offMillis() {
         return offMillis;
     }

@@ -20,12 +20,12 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 
-/** Leaders killed one after the other while the members' wall clocks jump by up to an hour. */
+/** Repeatedly kills the leader while the members' wall clocks jump by up to an hour. */
 class WrongClocksTest {
     private static final int KILLS = Integer.getInteger("clock.kills", 20);
     private static final int TRANSFERS = Integer.getInteger("clock.transfers", 5);
 
-    /** A thousand million timestamps take two hundred kills. */
+    /** Large enough to allocate a billion timestamps over 200 kills. */
     private static final int COUNT_MAX = 16_384;
 
     private static final long OFF_MILLIS_MAX = 3_600_000;
@@ -66,7 +66,7 @@ class WrongClocksTest {
             assertEquals(List.of(), result.writesLost());
             assertTrue(
                     cluster.nodes().stream().anyMatch(node -> node.output().contains("clock")),
-                    "no member has noticed that its clock is wrong");
+                    "no member detected a clock jump");
         }
     }
 
@@ -74,7 +74,9 @@ class WrongClocksTest {
         return directory.resolve(name + ".clock");
     }
 
-    /** Each is right, a little off, or off by up to an hour, ahead or behind. */
+    /**
+     * Gives each member a random clock offset: zero, small, or up to an hour in either direction.
+     */
     private void setClocks(LocalCluster cluster) {
         for (NodeProcess node : cluster.nodes()) {
             long most = random.nextInt(3) == 0 ? OFF_MILLIS_MAX : 5_000;
@@ -82,7 +84,7 @@ class WrongClocksTest {
             Path fresh = directory.resolve("fresh");
             try {
                 Files.writeString(fresh, Long.toString(off));
-                // At once: the member reads it all the time.
+                // Replace the file atomically, because the member polls it.
                 Files.move(fresh, controlFile(node.name()), StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

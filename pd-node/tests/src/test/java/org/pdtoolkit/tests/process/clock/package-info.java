@@ -1,5 +1,5 @@
 /**
- * Members whose wall clocks are wrong, while the machine's is left alone. Start with {@link
+ * Tests members with skewed wall clocks, without changing the machine's clock. Start with {@link
  * org.pdtoolkit.tests.process.clock.WrongClocksTest}.
  */
 package org.pdtoolkit.tests.process.clock;

@@ -3,15 +3,17 @@ package org.pdtoolkit.tests.process.crash;
 import org.pdtoolkit.tests.process.ControlFile;
 
 /**
- * Runs inside a member whose classes {@link CrashWeaver} has changed. Ends the process, with
- * nothing flushed and nobody told, when it gets to the {@link CrashPoint} whose name its control
- * file holds. Anything written to a file before stays: what kill -9 does.
+ * Runs inside a member that {@link CrashWeaver} has instrumented. Halts the process when it reaches
+ * the {@link CrashPoint} named in its control file. As with kill -9, nothing is flushed or shut
+ * down, and data already written to files is kept.
  */
 public final class Crash {
-    /** Exit code of a process that was ended. */
+    /** The exit code of a halted process. */
     static final int EXIT_CODE = 137;
 
-    /** System property with the path of the control file; without it nothing ends the process. */
+    /**
+     * System property with the path of the control file. Without it, the process is never halted.
+     */
     static final String CONTROL_FILE = "crash.control";
 
     private static volatile String armed = "";
@@ -22,7 +24,7 @@ public final class Crash {
 
     private Crash() {}
 
-    /** Called from the woven places. */
+    /** Called by the instrumented code at each crash point. */
     public static void reached(String point) {
         if (point.equals(armed)) {
             Runtime.getRuntime().halt(EXIT_CODE);

@@ -1,8 +1,7 @@
 package org.pdtoolkit.tests.process.crash;
 
 /**
- * A place where a member can be ended, who must be the victim for it to be reached, and what makes
- * the victim go there.
+ * A code location at which a member can be crashed, with the scenario that makes a member reach it.
  */
 enum CrashPoint {
     BEFORE_LOG_APPEND(at("storage.file.FileLogStore", "append").before(), Scene.LEADER),
@@ -44,33 +43,33 @@ enum CrashPoint {
     CAMPAIGN_WON_NOT_SERVING(
             at("placement.election.LeaderElection", "enterOffice").before(), Scene.TRANSFER);
 
-    /** What has to happen for the victim to get to the point. */
+    /** The member to crash (the victim), and the event that takes it to the crash point. */
     enum Scene {
         /** The PD leader, under load. */
         LEADER,
         /** Any other member, under load. */
         FOLLOWER,
-        /** One of the two that are left when the leader is killed. */
+        /** One of the two remaining members after the leader is killed. */
         ELECTION,
-        /** The member that is asked to lead. */
+        /** The target of a leader transfer. */
         TRANSFER,
-        /** The leader, when a member comes back that needs a snapshot. */
+        /** The leader, when a restarted member needs a snapshot. */
         SENDS_SNAPSHOT,
-        /** A member that comes back and needs a snapshot. */
+        /** A restarted member that needs a snapshot. */
         TAKES_SNAPSHOT,
-        /** Any member, when keys are written over and over and their history is dropped. */
+        /** Any member, while keys are overwritten repeatedly and their history is compacted. */
         COMPACTION,
         /** Any member, when a learner is added or removed. */
         MEMBERS,
-        /** A member that starts. */
+        /** A member during startup. */
         RESTART
     }
 
     /**
-     * A method of the product.
+     * A server method to instrument.
      *
-     * @param type name of the class
-     * @param entry whether its beginning is meant, else its normal end
+     * @param type the class name
+     * @param entry true to crash on entry, false to crash on normal return
      */
     record Place(String type, String method, boolean entry) {
         Place before() {

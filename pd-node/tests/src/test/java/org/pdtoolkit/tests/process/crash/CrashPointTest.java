@@ -39,14 +39,14 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
-/** One cluster under load, ended member by member at every {@link CrashPoint}. */
+/** Crashes one member of a cluster under load at each {@link CrashPoint} in turn. */
 class CrashPointTest {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
-    /** Enough that a member that missed them needs a snapshot. */
+    /** A member that misses this many writes needs a snapshot. */
     private static final int WRITES_BEHIND = 150;
 
-    /** Small bounds, so that every rare step of the disk comes often. */
+    /** Small limits, so that normally rare storage operations happen often. */
     private static final List<String> FLAGS =
             List.of(
                     "--snapshot-count=50",
@@ -66,7 +66,7 @@ class CrashPointTest {
         nothingIsLost(EnumSet.complementOf(EnumSet.of(Scene.LEADER, Scene.FOLLOWER)));
     }
 
-    /** No acknowledged write is lost and no timestamp given twice. */
+    /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
     private void nothingIsLost(Set<Scene> scenes) throws IOException {
         Path jar = directory.resolve("woven.jar");
         CrashWeaver.writeJar(jar);
@@ -98,13 +98,13 @@ class CrashPointTest {
             cluster.awaitLeader(PATIENCE);
             assertEquals(List.of(), writer.lost());
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
-            // The last one that ended may still be starting, and would end by the signal itself.
+            // The last victim may still be starting, and would not yet handle SIGTERM gracefully.
             cluster.awaitAll(PATIENCE);
             cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         }
     }
 
-    /** Repeats {@code work} through any member until the victim is gone. */
+    /** Repeats {@code work} against any member until the victim has exited. */
     private static void until(NodeProcess victim, LocalCluster cluster, Consumer<Channel> work) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (int turn = 0; victim.isAlive() && System.nanoTime() < deadline; turn++) {
@@ -112,7 +112,7 @@ class CrashPointTest {
             try {
                 work.accept(cluster.endpoints().channel(url));
             } catch (StatusRuntimeException e) {
-                // The member asked may be the victim, or lead no more: the next one is asked.
+                // This member may be the victim, or may have lost leadership. Try the next one.
             }
         }
     }
@@ -200,7 +200,7 @@ class CrashPointTest {
                 victim.start();
             }
         }
-        LocalCluster.await("end at " + point, PATIENCE, () -> !victim.isAlive());
+        LocalCluster.await("crash at " + point, PATIENCE, () -> !victim.isAlive());
         assertEquals(Crash.EXIT_CODE, victim.await(1), point + ": " + victim.output());
         disarm(victim);
         cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
@@ -212,7 +212,7 @@ class CrashPointTest {
         LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() >= goal);
     }
 
-    /** Everybody is up and work gets done. */
+    /** Waits until all members are up and both clients make progress. */
     private static void awaitProgress(LocalCluster cluster, KvWriter writer, TsoClient client) {
         cluster.awaitAll(PATIENCE);
         int writes = writer.acknowledged() + 20;
@@ -234,7 +234,7 @@ class CrashPointTest {
             call.setRequestMethod("POST");
             assertTrue(call.getResponseCode() > 0);
         } catch (IOException e) {
-            // The member that was asked to lead is gone: what this is about.
+            // The transfer may fail because its target crashed, which is the purpose of this test.
             assertTrue(!to.isAlive() || from.isAlive(), e.toString());
         }
     }

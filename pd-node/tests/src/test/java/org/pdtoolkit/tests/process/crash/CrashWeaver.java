@@ -16,13 +16,13 @@ import net.bytebuddy.pool.TypePool;
 import org.pdtoolkit.tests.process.WovenJar;
 
 /**
- * Weaves calls of {@link Crash} into the classes of the product, once for all members: an agent
- * would do it again in each process, and keep it from starting with an archive of its classes.
+ * Inserts calls to {@link Crash} into the server classes, once for all members. A Java agent would
+ * repeat the work in each process and prevent the use of a class-data archive.
  */
 final class CrashWeaver {
     private CrashWeaver() {}
 
-    /** Writes a jar with the changed classes, to be put before all others. */
+    /** Writes a jar with the instrumented classes, which goes first on the class path. */
     static void writeJar(Path jar) throws IOException {
         ClassFileLocator classes = ClassFileLocator.ForClassLoader.of(Crash.class.getClassLoader());
         TypePool types = TypePool.Default.of(classes);
@@ -48,7 +48,7 @@ final class CrashWeaver {
         WovenJar.write(jar, code, Crash.class);
     }
 
-    /** Stands for the name of the point in the code below. */
+    /** Binds the name of the crash point in the advice below. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Name {}
 

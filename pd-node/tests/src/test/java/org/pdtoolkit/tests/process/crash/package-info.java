@@ -1,8 +1,7 @@
 /**
- * Members that end as kill -9 ends them, at named points of the write path.
+ * Crashes members, as kill -9 would, at named points of the write path.
  *
- * <p>The points exist in the tests only: {@link org.pdtoolkit.tests.process.crash.CrashWeaver}
- * weaves them into the classes that the members of a test start with. The product knows nothing of
- * them.
+ * <p>The crash points exist only in tests: {@link org.pdtoolkit.tests.process.crash.CrashWeaver}
+ * inserts them into the classes that the test members load. Production code has no hooks for them.
  */
 package org.pdtoolkit.tests.process.crash;
