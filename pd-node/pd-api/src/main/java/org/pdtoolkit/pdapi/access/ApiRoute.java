@@ -16,10 +16,11 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.net.rest.Router;
 
 /**
- * One method on one path, as {@code routes.txt} describes it.
+ * An HTTP route: one method on one path, as declared in {@code routes.txt}.
  *
- * @param path with its placeholders
- * @param details by the words that the head of that file explains
+ * @param path the full path, with its {@code {name}} placeholders
+ * @param details the route's attributes by keyword; the header of {@code routes.txt} lists the
+ *     keywords
  */
 public record ApiRoute(
         String group, String method, String path, String summary, Map<String, String> details) {
@@ -32,13 +33,16 @@ public record ApiRoute(
         return List.copyOf(ALL.values());
     }
 
-    /** The route of a page; its placeholders may have other names. */
+    /** Returns the route with this method and path template. Placeholder names are ignored. */
     public static Optional<ApiRoute> of(String method, String path) {
         return Optional.ofNullable(ALL.get(key(method, path)))
                 .or(() -> Optional.ofNullable(ALL.get(key(Router.ANY, path))));
     }
 
-    /** The name by which operators limit it. Source: {@code server/api/router.go} of PD. */
+    /**
+     * Returns the service label, under which rate limits are set. Source: {@code
+     * server/api/router.go} in PD.
+     */
     public Optional<String> name() {
         return Optional.ofNullable(details.get("name"));
     }
@@ -55,7 +59,7 @@ public record ApiRoute(
         return PLACEHOLDER.matcher(path).results().map(found -> found.group(1)).toList();
     }
 
-    /** A path of the table in full, with a value for each placeholder. */
+    /** Expands a path from {@code routes.txt} to a full path and substitutes its placeholders. */
     static String filled(String path, UnaryOperator<String> values) {
         return PLACEHOLDER
                 .matcher(whole(path))
@@ -100,7 +104,7 @@ public record ApiRoute(
         return routes;
     }
 
-    /** The lines of a table beside this class, without comments. */
+    /** Reads a resource of this package, without blank lines and comments. */
     static List<String> lines(String resource) {
         try (InputStream in = ApiRoute.class.getResourceAsStream(resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

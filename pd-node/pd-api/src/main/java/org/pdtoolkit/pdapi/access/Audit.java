@@ -24,19 +24,26 @@ import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Records each request that may change something: who sent it, from where, its result, and the
- * fields that differ on the page of its subject before and after it.
+ * Audits HTTP write requests. A record holds the caller, its address, the result, and the fields
+ * that changed.
+ *
+ * <p>To find the changes, this class reads the request's <i>subject</i> before and after the
+ * request. The subject is the GET endpoint that the route names under {@code changes} in {@code
+ * routes.txt}.
  *
  * <p>Thread: any; never blocks.
  */
 public final class Audit {
-    /** Names the member that passed a request on. */
+    /** The header that names the member that forwarded a request. */
     public static final String REDIRECTOR = "PD-Redirector";
 
-    /** The name in the certificate that the caller showed to that member, percent-encoded. */
+    /**
+     * The header with the name in the client certificate that the forwarding member saw,
+     * percent-encoded.
+     */
     public static final String FORWARDED_NAME = "X-Forwarded-Certificate-Name";
 
-    /** The audit never holds up a request for longer at one step, also without a quorum. */
+    /** The longest that one audit step may delay a request, even without a quorum. */
     private static final long WAIT_MILLIS = 1_000;
 
     private static final int NAME_CHARS_MAX = 128;
@@ -47,7 +54,7 @@ public final class Audit {
 
     private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
 
-    /** The client port's budget for large requests bounds the queue. */
+    /** The queue needs no limit of its own: the client port limits the memory of large requests. */
     private static final BackgroundPool LARGE_BODIES =
             new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
 
@@ -56,11 +63,16 @@ public final class Audit {
     private final LongSupplier wallMillis;
     private final Executor executor;
 
-    /** TiDB sets rules with each new table; reading all of them each time would cost the square. */
+    /**
+     * Subjects that are too large to compare, with the time until which they are skipped. TiDB sets
+     * rules for each new table, so reading all rules each time would take quadratic time.
+     */
     private final Map<String, Long> tooLargeUntil = new ConcurrentHashMap<>();
 
     /**
-     * @param executor compares pages, so that the threads that answered them need not
+     * Creates an auditor.
+     *
+     * @param executor parses and compares responses, to keep that work off the request threads
      */
     public Audit(AuditLog log, String member, LongSupplier wallMillis, Executor executor) {
         this.log = log;
@@ -69,7 +81,7 @@ public final class Audit {
         this.executor = executor;
     }
 
-    /** Answers with {@code page}, and records that if the route is one that changes things. */
+    /** Calls {@code endpoint}, and writes an audit record if the route is a write. */
     public CompletionStage<HttpReply> around(
             Router router,
             HttpCall call,
@@ -83,12 +95,17 @@ public final class Audit {
         private final HttpCall call;
         private final ApiRoute route;
 
-        /** The page to compare, empty for none; then perhaps a pattern for its fields. */
+        /**
+         * The subject's path (empty if the route has none), optionally followed by a pattern for
+         * the fields to compare.
+         */
         private final String[] subject;
 
         private final Map<String, Object> record;
 
-        /** The subject's path and query, computed once because it may need the body parsed. */
+        /**
+         * The subject's path and query. Cached, because computing it may parse the request body.
+         */
         private String subjectTarget;
 
         private Object before;
@@ -103,7 +120,8 @@ public final class Audit {
         }
 
         CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> page) {
-            // A member that removes itself cannot write afterwards.
+            // Record a removal in advance too: a member that removes itself cannot write
+            // afterwards.
             boolean removal = route.group().equals("members") && route.method().equals("DELETE");
             CompletionStage<Void> begun =
                     removal
@@ -119,7 +137,10 @@ public final class Audit {
                     .thenCompose(same -> same);
         }
 
-        /** Reading the subject ends on a shared thread, which must not parse a large body. */
+        /**
+         * Moves requests with large bodies to a pool. The read of the subject completes on a shared
+         * thread, which must not parse a large body.
+         */
         private Executor pageExecutor() {
             return call.body().length > INLINE_BODY_BYTES_MAX
                     ? LARGE_BODIES.executor()
@@ -143,7 +164,10 @@ public final class Audit {
             return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
 
-        /** Null if the subject does not exist; sets the note if that cannot be told. */
+        /**
+         * Reads the subject, or returns null if it does not exist. Sets the note if the read fails
+         * or is too large.
+         */
         private CompletionStage<Object> readSubject() {
             if (wallMillis.getAsLong() < tooLargeUntil.getOrDefault(subject[0], 0L)) {
                 note = "too large to compare";
@@ -162,13 +186,16 @@ public final class Audit {
         private String subjectTarget(String template) {
             if (subjectTarget == null) {
                 String path = ApiRoute.filled(template, this::segment);
-                // The query may name the keyspace.
+                // Pass the query on, because it may name the keyspace.
                 subjectTarget = path.contains("?") ? path : path + "?" + call.rawQuery();
             }
             return subjectTarget;
         }
 
-        /** Runs also after the wait has timed out, which it does for the largest subjects. */
+        /**
+         * Marks a subject that is too large to compare. Also runs after the read has timed out,
+         * which happens for the largest subjects.
+         */
         private HttpReply rememberIfLarge(HttpReply reply) {
             if (reply.body().length > PAGE_BYTES_MAX) {
                 tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_PAGE_REST_MILLIS);
@@ -182,7 +209,7 @@ public final class Audit {
                 return null;
             }
             Object body = reply == null ? null : Differences.parsed(reply.body());
-            // PD answers 500 for much that is merely absent.
+            // PD often responds with 500 for an object that merely does not exist.
             if (reply == null
                     || (reply.status() >= 500
                             && !text(body).matches("(?s).*not (found|exist).*"))) {
@@ -201,7 +228,7 @@ public final class Audit {
                     .replace("+", "%20");
         }
 
-        /** Returns a string or number of the body, or null. */
+        /** Returns a string or number field of the request body, or null. */
         private Object bodyField(String name) {
             try {
                 Object value =
@@ -240,7 +267,10 @@ public final class Audit {
         }
     }
 
-    /** Any client can claim to pass a request on, so the connection itself is always named too. */
+    /**
+     * Describes the caller. Any client can claim to be forwarding a request, so the address of the
+     * actual connection is always recorded too.
+     */
     private Map<String, Object> described(HttpCall call) {
         String address = call.client().getHostString();
         boolean forwarded = call.field(REDIRECTOR).isPresent();
@@ -273,7 +303,7 @@ public final class Audit {
         return value instanceof String text ? text : JsonTree.encode(value).toUtf8();
     }
 
-    /** Decodes only as much of a body as a record keeps. */
+    /** Decodes only the part of a body that an audit record keeps. */
     private static String beginning(byte[] body) {
         int length = Math.min(body.length, 4 * (TEXT_CHARS_MAX + 1));
         return cut(new String(body, 0, length, StandardCharsets.UTF_8), TEXT_CHARS_MAX);

@@ -11,7 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.pdapi.access.GuardSettings.Section;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Refuses calls above the limits that operators have set. Thread: any; never blocks. */
+/**
+ * Rejects gRPC calls that exceed their configured rate limit or concurrency limit.
+ *
+ * <p>Thread: any; never blocks.
+ */
 public final class CallGuard implements ServerInterceptor {
     private final RequestGuard guard;
 

@@ -11,18 +11,21 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.wire.JsonTree;
 
-/** What differs between two JSON values, field by field. */
+/** Compares two JSON values field by field. */
 final class Differences {
-    /** Fields that name an item of an array, so that a new one does not shift all behind it. */
+    /**
+     * Fields that identify an array element. Matching by them keeps an insertion from showing up as
+     * a change to every later element.
+     */
     private static final List<String> NAMES =
             List.of("id", "name", "key", "group_id", "service_id");
 
-    /** Null stands for a field that is not there. */
+    /** A changed field. A null value means that the field is absent. */
     record Difference(String field, Object before, Object after) {}
 
     private Differences() {}
 
-    /** The JSON value of a body, or its text if it is no JSON. */
+    /** Parses a body as JSON, or returns it as a string if it is not valid JSON. */
     static Object parsed(byte[] body) {
         try {
             return JsonTree.parse(Bytes.wrap(body));
@@ -58,7 +61,10 @@ final class Differences {
         }
     }
 
-    /** The parts of a value by name; null for one that is compared whole. */
+    /**
+     * Returns the children of an object or array by name, or null for a value that is compared as a
+     * whole.
+     */
     private static Map<?, ?> parts(Object value) {
         if (value == null) {
             return Map.of();

@@ -7,9 +7,9 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * What operators have set.
+ * PD's service middleware configuration: the audit switch and the rate limits.
  *
- * @param audit whether requests that change something are noted in the log
+ * @param audit whether write requests are recorded in the audit log
  */
 public record GuardSettings(boolean audit, Limits http, Limits grpc) {
     static final GuardSettings STANDARD =
@@ -18,7 +18,7 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
     private static final String AUDIT = "audit";
     private static final String ENABLE_AUDIT = "enable-audit";
 
-    /** The limits of one protocol, by the names of requests. */
+    /** The rate limits of one protocol, by service label. */
     public record Limits(boolean on, Map<String, Limit> byName) {
         public Limits {
             byName = Map.copyOf(byName);
@@ -28,7 +28,9 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
             return byName.getOrDefault(name, Limit.NONE);
         }
 
-        /** With another limit; one that limits nothing is taken away. */
+        /**
+         * Returns a copy with the limit for {@code name} replaced, or removed if it is unlimited.
+         */
         public Limits with(String name, Limit limit) {
             Map<String, Limit> changed = new TreeMap<>(byName);
             if (limit.none()) {
@@ -40,7 +42,7 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         }
     }
 
-    /** The sections of limits, with the names of their settings. */
+    /** The rate-limit sections of the configuration, with their JSON keys. */
     public enum Section {
         HTTP("rate-limit", "enable-rate-limit", "limiter-config"),
         GRPC("grpc-rate-limit", "enable-grpc-rate-limit", "grpc-limiter-config");
@@ -66,7 +68,10 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
                 : new GuardSettings(audit, http, limits);
     }
 
-    /** The section that has a switch of that name; null when none has. */
+    /**
+     * Returns the name of the section that contains this switch, or null if there is no such
+     * switch.
+     */
     public static String sectionOf(String switchName) {
         if (switchName.equals(ENABLE_AUDIT)) {
             return AUDIT;
@@ -85,7 +90,7 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
                 || name.equals(Section.GRPC.text);
     }
 
-    /** With a switch set that {@link #sectionOf} knows. */
+    /** Returns a copy with a switch set. {@link #sectionOf} must know the name. */
     public GuardSettings withSwitch(String name, boolean on) {
         if (name.equals(ENABLE_AUDIT)) {
             return new GuardSettings(on, http, grpc);
@@ -94,7 +99,7 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return with(section, new Limits(on, limits(section).byName()));
     }
 
-    /** As PD shows and stores them. */
+    /** Encodes the configuration as PD stores and returns it. */
     public Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put(AUDIT, Map.of(ENABLE_AUDIT, String.valueOf(audit)));
@@ -117,7 +122,10 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return json;
     }
 
-    /** Loads the record; a part that is unreadable has its default, so that it can be set again. */
+    /**
+     * Decodes the stored configuration. An unreadable part gets its default, so that it can be set
+     * again.
+     */
     static GuardSettings decoded(Bytes stored) {
         Map<?, ?> json;
         try {

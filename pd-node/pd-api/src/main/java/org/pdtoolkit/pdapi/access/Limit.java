@@ -1,16 +1,18 @@
 package org.pdtoolkit.pdapi.access;
 
 /**
- * How many requests of a kind are let in.
+ * The rate limit and concurrency limit of one service label.
  *
- * @param rate a second; 0: any number
- * @param burst so many at once, if there were none before
- * @param atOnce being answered at the same time; 0: any number
+ * @param rate requests per second; 0 for unlimited
+ * @param burst the size of the token bucket
+ * @param atOnce the maximum number of concurrent requests; 0 for unlimited
  */
 public record Limit(double rate, long burst, long atOnce) {
     static final Limit NONE = new Limit(0, 0, 0);
 
-    /** As many at once as a second may have, but at least one. */
+    /**
+     * Returns a copy with this rate. The burst is one second's worth of requests, and at least 1.
+     */
     public Limit withRate(double value) {
         return new Limit(value, value > 0 ? Math.max(1, (long) value) : 0, atOnce);
     }

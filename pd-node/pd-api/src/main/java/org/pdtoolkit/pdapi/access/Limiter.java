@@ -1,6 +1,8 @@
 package org.pdtoolkit.pdapi.access;
 
-/** Counts the requests of one kind against their limit. Thread: safe. */
+/**
+ * Enforces one {@link Limit} with a token bucket and a count of requests in flight. Thread-safe.
+ */
 final class Limiter {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -19,7 +21,10 @@ final class Limiter {
         return limit;
     }
 
-    /** Whether one more is let in; who is has to {@link #leave}. */
+    /**
+     * Returns whether a request is admitted. If so, the caller must call {@link #leave} when it
+     * completes.
+     */
     synchronized boolean enter(long nowNanos) {
         if (limit.atOnce() > 0 && inside >= limit.atOnce()) {
             return false;

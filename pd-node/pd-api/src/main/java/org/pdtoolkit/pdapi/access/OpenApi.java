@@ -9,16 +9,17 @@ import java.util.TreeMap;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.wire.Version;
 
-/** The route table as an OpenAPI 3.1 document. */
+/** Generates an OpenAPI 3.1 document from the route table. */
 public final class OpenApi {
     private static final String ABOUT =
-            "The HTTP API of PD as pd-node serves it. Any member may be asked: a follower passes"
-                    + " requests on to the leader. Integers have 64 bits and ids no sign. etcd's"
-                    + " JSON gateway, below /v3/, is described in pd-etcd(7).";
+            "The PD HTTP API as served by pd-node. Requests can be sent to any member: a"
+                    + " follower forwards them to the leader. Integers are 64-bit, and IDs are"
+                    + " unsigned. The etcd JSON gateway under /v3/ is described in"
+                    + " pd-node/docs/ETCD.md.";
 
     private OpenApi() {}
 
-    /** In the form of {@link JsonTree}, the same on every member. */
+    /** Returns the document as a {@link JsonTree} value. It is identical on every member. */
     public static Object document() {
         Map<String, Map<String, Object>> paths = new HashMap<>();
         for (ApiRoute route : ApiRoute.all()) {
@@ -55,7 +56,8 @@ public final class OpenApi {
             operation.put("requestBody", Map.of("content", content(body)));
         }
         Map<String, Object> responses = new HashMap<>();
-        responses.put("default", Map.of("description", "A refusal; the body says why."));
+        responses.put(
+                "default", Map.of("description", "The request failed; the body gives the reason."));
         if (route.built()) {
             Object answer = content(route.details().getOrDefault("answer", "string"));
             responses.put("200", Map.of("description", "Success.", "content", answer));

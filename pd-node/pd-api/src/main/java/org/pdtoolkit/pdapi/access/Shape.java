@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the short notation of the route table into JSON Schema.
+ * Converts the compact type notation of the route table into JSON Schema.
  *
  * <pre>
- * string int number bool any    plain values
- * Region                        a shape with a name
+ * string int number bool any    scalar values
+ * Region                        a named type from shapes.txt
  * [int]                         an array
- * {id:int,name}                 an object; a field without a shape is a string
- * {*:int}                       an object with any names
+ * {id:int,name}                 an object; a field without a type is a string
+ * {*:int}                       an object with arbitrary keys
  * </pre>
  *
- * Arrays and objects may be null, which is how Go writes many empty ones.
+ * Arrays and objects are nullable, because Go encodes nil slices and maps as null.
  */
 final class Shape {
     private final String text;
@@ -84,7 +84,8 @@ final class Shape {
 
     private void require(boolean holds) {
         if (!holds) {
-            throw new IllegalArgumentException("bad shape at " + at + ": " + text);
+            throw new IllegalArgumentException(
+                    "invalid type notation at offset " + at + ": " + text);
         }
     }
 }

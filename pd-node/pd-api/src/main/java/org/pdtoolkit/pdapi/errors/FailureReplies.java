@@ -11,7 +11,10 @@ import org.pdtoolkit.wire.Refusal;
 public final class FailureReplies {
     private FailureReplies() {}
 
-    /** Returns the status of a {@link Refusal}, or else 500 with the message, as PD does. */
+    /**
+     * Returns a response with the status of a {@link Refusal}. Any other failure becomes a 500 with
+     * its message, as in PD.
+     */
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof Refusal refused) {
@@ -20,13 +23,16 @@ public final class FailureReplies {
         return Replies.message(500, failureText(cause));
     }
 
-    /** Returns the message of a failure. An exception that only a bug throws is also recorded. */
+    /**
+     * Returns the message of a failure. An exception that indicates a bug is also recorded in
+     * {@link FailureLog}.
+     */
     public static String failureText(Throwable cause) {
         if (cause instanceof PlacementException refused) {
             return PlacementErrorRows.text(refused);
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
-        // Some handlers wrap a refusal in order to respond with 500, as PD does.
+        // Some handlers deliberately wrap a Refusal to respond with 500, as PD does.
         boolean deliberate = cause.getCause() instanceof Refusal;
         if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
             FailureLog.record("http", cause);

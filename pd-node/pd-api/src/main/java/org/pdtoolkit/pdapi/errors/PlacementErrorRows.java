@@ -6,7 +6,10 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Maps placement errors to catalogue rows. A new error does not compile without a row. */
+/**
+ * Maps placement errors to {@link ErrorCatalogue} entries. The switch is exhaustive, so a new error
+ * does not compile until it is mapped.
+ */
 public final class PlacementErrorRows {
     private PlacementErrorRows() {}
 
@@ -30,8 +33,8 @@ public final class PlacementErrorRows {
     }
 
     /**
-     * Text for a failure of the placement layer: of its row, or of the store's row when the store
-     * below is to blame.
+     * Returns the client message for a placement failure. If the key-value store caused it, the
+     * message is that of the store's error.
      */
     public static String text(PlacementException failure) {
         ErrorCatalogue row = of(failure.error());

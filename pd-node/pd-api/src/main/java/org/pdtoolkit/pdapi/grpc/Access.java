@@ -1,31 +1,31 @@
 package org.pdtoolkit.pdapi.grpc;
 
 /**
- * Who answers a unary call, and what is checked before the call's own checks, in this order: that
- * the node has started, that it serves as PD leader, that the client means this cluster, that the
- * cluster is bootstrapped. {@link PdChecks} makes them.
+ * Declares which member serves a unary call and which preconditions apply. {@link PdChecks} checks
+ * them before the handler runs, in this order: the node has started, it is the PD leader, the
+ * cluster ID matches, and the cluster is bootstrapped.
  *
- * <p>Source: PD's {@code server/grpc_service.go}, the first lines of each method.
+ * <p>Source: the first lines of each method in PD's {@code server/grpc_service.go}.
  */
 public enum Access {
-    /** Every member answers any client; the call is never passed on. */
+    /** Any member serves the call, without checking the cluster ID. The call is never forwarded. */
     ANY_MEMBER,
 
-    /** The leader answers. */
+    /** Only the leader serves the call. */
     LEADER,
 
-    /** The leader answers, once a store has bootstrapped the cluster. */
+    /** Only the leader serves the call, and only after the cluster is bootstrapped. */
     BOOTSTRAPPED,
 
     /**
-     * The same, but that the cluster is bootstrapped is checked before everything else. The cluster
-     * runs on the leader only, so a follower answers that it is not, and passes nothing on.
+     * Like {@link #BOOTSTRAPPED}, but the bootstrap check comes first. Only the leader runs the
+     * cluster, so a follower responds with NOT_BOOTSTRAPPED and does not forward the call.
      */
     BOOTSTRAPPED_FIRST,
 
     /**
-     * As {@link #BOOTSTRAPPED}, and a follower answers from what it knows if the client allows it:
-     * the call asks {@link PdChecks#serving} which of the two it is.
+     * Like {@link #BOOTSTRAPPED}, but a follower serves the call from its cache if the client
+     * allows it. The handler tells the two cases apart with {@link PdChecks#serving}.
      */
     BOOTSTRAPPED_OR_FOLLOWER
 }

@@ -18,14 +18,14 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
- * Passes calls on to the leader that the client names in {@code pd-forwarded-host}.
+ * Forwards calls to the leader that the client names in the {@code pd-forwarded-host} header.
  *
- * <p>Clients that cannot reach the leader ask a follower so. The value has to be one of the client
- * URLs of the leader as this node knows it, whatever the scheme; naming the leader to the leader
- * itself is common and means nothing. The key is blanked on the way, so that a call travels once.
- * Which calls look at it says {@link PdCallTable}.
+ * <p>A client that cannot reach the leader sends such calls to a follower. The header must be one
+ * of the leader's client URLs, ignoring the scheme. Clients often send it to the leader itself,
+ * which then serves the call normally. The header is cleared when forwarding, so a call makes at
+ * most one hop. {@link PdCallTable} decides which calls honour the header.
  *
- * <p>Thread: network loops; never blocks.
+ * <p>Thread: network event loops; never blocks.
  */
 final class Forwarding implements ServerInterceptor {
     static final Metadata.Key<String> HOST =
@@ -91,7 +91,7 @@ final class Forwarding implements ServerInterceptor {
                 .equals(PDGrpc.getTsoMethod().getFullMethodName());
     }
 
-    /** PD answers requests for timestamps through one layer more, which quotes the status. */
+    /** Wraps the status of a TSO call in a second one, as PD's additional TSO layer does. */
     private static Status wrapped(Status refusal) {
         return refusal.withDescription(
                 "rpc error: code = InvalidArgument desc = " + refusal.getDescription());

@@ -6,9 +6,9 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
- * A refusal that PD's clients expect in the header of an answer that succeeds as a call: what was
- * asked is wrong. That this node cannot serve is a gRPC status instead, {@link
- * ErrorCatalogue#status}.
+ * An error that PD's clients expect in the response header of a call whose gRPC status is OK. It
+ * means that the request is invalid. A node that cannot serve a request returns a gRPC status
+ * instead; see {@link ErrorCatalogue#status}.
  */
 public final class HeaderError extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -21,7 +21,9 @@ public final class HeaderError extends RuntimeException {
     }
 
     /**
-     * @param row one that has a type for the header
+     * Creates the error for a catalogue entry.
+     *
+     * @param row an entry that has a header error type
      */
     public static HeaderError of(ErrorRow row, Object... arguments) {
         return new HeaderError(row.header(), row.namedText(arguments));

@@ -5,11 +5,14 @@ import org.pdtoolkit.wire.pdpb.Error;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
-/** Response headers. The one of success is built once per cluster id. */
+/** Builds response headers. The success header is cached per cluster ID. */
 public final class Headers {
     private volatile ResponseHeader success = ResponseHeader.getDefaultInstance();
 
-    /** Header of success: {@code error} must stay unset, clients test for its presence. */
+    /**
+     * Returns the success header. Its {@code error} field must stay unset, because clients test for
+     * its presence.
+     */
     public ResponseHeader success(long clusterId) {
         ResponseHeader cached = success;
         if (cached.getClusterId() != clusterId) {

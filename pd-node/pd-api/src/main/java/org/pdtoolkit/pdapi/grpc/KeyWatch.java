@@ -14,12 +14,13 @@ import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.net.errors.ErrorRows;
 
 /**
- * Tells a client what becomes of some keys until it goes. A client that is slow gets the changes
- * later, none is lost.
+ * Streams the changes of a key range to a gRPC client until the client cancels. A slow client
+ * receives its events later and loses none.
  *
- * <p>Thread: the watch thread of the store sends; network loops wake and end it.
+ * <p>Thread: the store's watch thread sends events; network event loops resume and cancel the
+ * watch.
  *
- * @param <T> the message in which changes travel
+ * @param <T> the response message type
  */
 public final class KeyWatch<T> implements WatchListener {
     private final ServerCallStreamObserver<T> client;
@@ -27,12 +28,12 @@ public final class KeyWatch<T> implements WatchListener {
     private ReplicatedKv.Watch watch;
     private boolean ended;
 
-    /** How changes are told. */
+    /** Converts watch events into response messages. */
     public interface Form<T> {
-        /** Empty when nothing of it concerns the client. */
+        /** Returns the response for these events, or empty if none concerns the client. */
         Optional<T> changes(long revision, List<Event> events);
 
-        /** The last message: the client has missed something. */
+        /** Returns the final response for a watch whose next revision has been compacted. */
         T compacted(long compactRevision);
     }
 
@@ -41,13 +42,16 @@ public final class KeyWatch<T> implements WatchListener {
         this.form = form;
     }
 
-    /** To be called inside the call that opens the stream. */
+    /** Starts a watch. Must be called from the handler that opens the stream. */
     public static <T> void open(
             ReplicatedKv kv, WatchRequest request, StreamObserver<T> client, Form<T> form) {
         openAfter(CompletableFuture.completedFuture(request), kv, client, form);
     }
 
-    /** The same when something has to be read first, which may send the first message. */
+    /**
+     * Like {@link #open}, but starts the watch when {@code request} completes. The read that
+     * produces the request may send the first response.
+     */
     public static <T> void openAfter(
             CompletableFuture<WatchRequest> request,
             ReplicatedKv kv,
@@ -89,7 +93,7 @@ public final class KeyWatch<T> implements WatchListener {
         if (ended) {
             opened.cancel();
         } else {
-            // The client may have become ready before there was anything to resume.
+            // The stream may have become ready before the watch existed.
             opened.resume();
         }
     }

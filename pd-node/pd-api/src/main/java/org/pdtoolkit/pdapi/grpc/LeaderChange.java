@@ -9,11 +9,11 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
- * Lets clients wait here for the next leader. One that is told "no leader" backs off for 100 ms and
- * more, and a change of leaders takes a fraction of that.
+ * Holds client requests briefly during a leader change. A client that receives "no leader" backs
+ * off for at least 100 ms, while a leader change takes a fraction of that.
  *
- * <p>There is one wait for each leader lost. When it has run out, as it does without a quorum,
- * clients are answered at once, so that they can turn to another member.
+ * <p>Each loss of a leader starts one wait. Once it has timed out, for example without a quorum,
+ * clients get an immediate response so that they can try another member.
  *
  * <p>Thread: any; never blocks.
  */
@@ -25,13 +25,15 @@ public final class LeaderChange {
     private final ScheduledExecutorService timer;
     private final Duration wait;
 
-    /** Whether a leader was known since the last wait began. */
+    /** Whether a leader has been known since the last wait began. */
     private boolean led;
 
     private CompletableFuture<Void> over = NONE;
 
     /**
-     * @param timer ends the wait, and answers the clients that waited
+     * Creates an instance with the default wait.
+     *
+     * @param timer times out the wait and completes the waiting requests
      */
     public LeaderChange(PdLeadership leadership, ScheduledExecutorService timer) {
         this(leadership, timer, WAIT);
@@ -43,7 +45,7 @@ public final class LeaderChange {
         this.wait = wait;
     }
 
-    /** Done when this member knows a leader, or has waited long enough for one. */
+    /** Returns a future that completes when this member knows a leader or the wait times out. */
     public synchronized CompletableFuture<Void> over() {
         if (hasLeader()) {
             found();
@@ -55,14 +57,14 @@ public final class LeaderChange {
         return over;
     }
 
-    /** To be called when a leader may have become known. */
+    /** Releases the waiting requests if a leader is now known. */
     public synchronized void poll() {
         if (!led && hasLeader()) {
             found();
         }
     }
 
-    /** A PD leader that does not lead the Raft group has stopped serving. */
+    /** Returns whether the PD leader is also the Raft leader; otherwise it has stopped serving. */
     private boolean hasLeader() {
         Member leader = leadership.leader().orElse(null);
         Member ofRaft = leadership.raftLeader().orElse(null);
@@ -77,13 +79,16 @@ public final class LeaderChange {
         }
     }
 
-    /** On the timer: the caller may be the thread that renews the lease. */
+    /**
+     * Completes the wait on the timer thread, because the caller may be the thread that renews the
+     * lease.
+     */
     private void end(Duration delay) {
         CompletableFuture<Void> waiting = over;
         try {
             timer.schedule(() -> waiting.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
-            // The port is closed before the timer, and with it every call that waited.
+            // The client port is closed before the timer, so the waiting calls are already closed.
             over = NONE;
         }
     }

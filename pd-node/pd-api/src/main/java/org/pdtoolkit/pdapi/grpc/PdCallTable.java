@@ -14,12 +14,12 @@ import java.util.function.Function;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
- * Puts PD's gRPC services together from the calls of many {@link PdCalls}: grpc-java wants one
- * class for a service, and {@code pdpb.PD} has 55 methods. A method that is not added is answered
- * with UNIMPLEMENTED by the port.
+ * Assembles PD's gRPC services from the handlers of several {@link PdCalls} classes. grpc-java
+ * expects one class per service, but {@code pdpb.PD} has 55 methods. A method without a handler
+ * fails with UNIMPLEMENTED.
  *
- * <p>Requests and answers have {@code pdpb}'s headers, in whichever service; for others write a
- * service of its own, as {@link MetaStorageService} is.
+ * <p>Requests and responses must use the {@code pdpb} headers, whichever service they belong to. A
+ * service with other headers needs its own class, like {@code MetaStorageService}.
  */
 public final class PdCallTable {
     private final PdChecks checks;
@@ -32,9 +32,10 @@ public final class PdCallTable {
     }
 
     /**
-     * Adds a call that is answered at once.
+     * Adds a synchronous unary call.
      *
-     * @param handler gives the answer without its header, or throws {@link HeaderError} or a status
+     * @param handler returns the response without its header, or throws {@link HeaderError} or a
+     *     gRPC status exception
      */
     public <Q extends Message, A extends Message> PdCallTable unary(
             MethodDescriptor<Q, A> method, Access access, Function<Q, A> handler) {
@@ -44,7 +45,10 @@ public final class PdCallTable {
                 request -> CompletableFuture.completedFuture(handler.apply(request)));
     }
 
-    /** The same for an answer that has to be waited for; its stage may fail in the same ways. */
+    /**
+     * Adds an asynchronous unary call. The handler's stage may fail with the same exceptions as in
+     * {@link #unary}.
+     */
     public <Q extends Message, A extends Message> PdCallTable unaryLater(
             MethodDescriptor<Q, A> method,
             Access access,
@@ -68,9 +72,9 @@ public final class PdCallTable {
     }
 
     /**
-     * Adds a stream that this node always answers itself.
+     * Adds a streaming call that is never forwarded.
      *
-     * @param handler of {@link ServerCalls}; it makes its own checks, see {@link PdChecks}
+     * @param handler a handler from {@link ServerCalls}; it must call {@link PdChecks} itself
      */
     public <Q, A> PdCallTable stream(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
@@ -83,13 +87,16 @@ public final class PdCallTable {
         return this;
     }
 
-    /** Adds a stream that a follower passes on to the leader if the client names it. */
+    /** Adds a streaming call that a follower forwards to the leader if the client asks for that. */
     public <Q, A> PdCallTable forwardedStream(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
         return add(method, forwarded(method, handler));
     }
 
-    /** Only {@code pdpb.PD} looks at the name of a leader; the other services do not. */
+    /**
+     * Adds forwarding to a method of {@code pdpb.PD}. The other services ignore {@code
+     * pd-forwarded-host}.
+     */
     private <Q, A> ServerCallHandler<Q, A> forwarded(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
         return PDGrpc.SERVICE_NAME.equals(method.getServiceName())

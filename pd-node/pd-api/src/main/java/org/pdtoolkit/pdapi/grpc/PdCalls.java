@@ -1,7 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
-/** The gRPC calls of one noun: members, ids, timestamps. */
+/** A group of gRPC handlers for one subject, such as members, IDs or timestamps. */
 public interface PdCalls {
-    /** Adds them; each method of a service is added once. */
+    /** Registers the handlers. Each gRPC method may be registered only once. */
     void addTo(PdCallTable table);
 }

@@ -14,13 +14,15 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
- * The checks that calls of PD have in common. {@link PdCallTable} makes them for unary calls;
- * streams make them for each message, where PD does.
+ * The preconditions that PD's gRPC calls share. {@link PdCallTable} checks them for unary calls.
+ * Streaming handlers check them for each message, wherever PD does.
  *
  * <p>Thread: any; never blocks.
  */
 public final class PdChecks {
-    /** Whether it is there counts, whatever its value. */
+    /**
+     * The header that allows a follower to serve a call. Only its presence matters, not its value.
+     */
     static final Metadata.Key<String> ALLOW_FOLLOWER =
             Metadata.Key.of("pd-allow-follower-handle", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -36,7 +38,7 @@ public final class PdChecks {
         this.cluster = cluster;
     }
 
-    /** Whether this node answers as PD leader right now. */
+    /** Returns whether this node is currently serving as the PD leader. */
     public boolean serving() {
         return leadership.serving();
     }
@@ -53,25 +55,25 @@ public final class PdChecks {
         return cluster.bootstrapped();
     }
 
-    /** Header of an answer that succeeds. */
+    /** Returns the header of a successful response. */
     public ResponseHeader header() {
         return headers.success(cluster.clusterId());
     }
 
-    /** Why a message for the leader cannot be served here, if so. */
+    /** Returns the error status if this node cannot serve a leader-only request, or else empty. */
     public Optional<Status> refusal(RequestHeader request) {
         return refusal(leadership.serving(), request.getClusterId());
     }
 
     /**
-     * The same for a report with that cluster id, which also counts while a fence of the leader is
-     * closed for a moment.
+     * Like {@link #refusal}, for a heartbeat with this cluster ID. Heartbeats are also accepted
+     * while the leader is briefly fenced.
      */
     public Optional<Status> reportRefusal(long requestedCluster) {
         return refusal(leadership.promoted(), requestedCluster);
     }
 
-    /** Whether this member has lost the leadership, and knows of no other that has it. */
+    /** Returns whether this member is not the leader and knows of no other leader. */
     public boolean leaderless() {
         return !leadership.promoted() && leadership.leader().isEmpty();
     }
@@ -86,7 +88,10 @@ public final class PdChecks {
         return clusterIdRefusal(cluster.clusterId(), requestedCluster);
     }
 
-    /** Why a message cannot be served here although any member may answer it, if so. */
+    /**
+     * Returns the error status if this node has not started or the cluster ID does not match, or
+     * else empty.
+     */
     public Optional<Status> clusterRefusal(RequestHeader request) {
         return cluster.clusterId() == 0
                 ? Optional.of(ErrorCatalogue.SERVER_NOT_STARTED.status())
@@ -103,10 +108,10 @@ public final class PdChecks {
     }
 
     /**
-     * Makes the checks of a unary call.
+     * Checks the preconditions of a unary call.
      *
-     * @throws io.grpc.StatusRuntimeException this node does not serve the caller
-     * @throws HeaderError the cluster is not ready for the call
+     * @throws io.grpc.StatusRuntimeException if this node cannot serve the caller
+     * @throws HeaderError if the cluster is not ready for the call
      */
     void check(Access access, RequestHeader request) {
         switch (access) {
@@ -161,7 +166,10 @@ public final class PdChecks {
         }
     }
 
-    /** Remembers for {@link #check} whether the client allows a follower to answer. */
+    /**
+     * Stores in the gRPC context whether the client allows a follower to respond, for {@link
+     * #check}.
+     */
     static <Q, A> ServerCallHandler<Q, A> notingFollowerAllowed(ServerCallHandler<Q, A> next) {
         return (call, metadata) ->
                 Contexts.interceptCall(

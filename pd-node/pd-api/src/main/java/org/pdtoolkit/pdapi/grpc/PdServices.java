@@ -8,15 +8,17 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 
-/** PD's gRPC services as the client port takes them, with forwarding to the leader. */
+/** Builds PD's gRPC services for the client port, including forwarding to the leader. */
 public final class PdServices implements AutoCloseable {
     private final MemberChannels channels;
     private final List<BindableService> services;
 
     /**
-     * @param memberId id of this member
-     * @param calls all that the services have
-     * @param tls files of this node, with which it asks the leader
+     * Builds the services.
+     *
+     * @param memberId the ID of this member
+     * @param calls the handlers of all services
+     * @param tls this node's TLS files, used to connect to the leader
      */
     public PdServices(
             PdLeadership leadership,
@@ -38,7 +40,7 @@ public final class PdServices implements AutoCloseable {
         return services;
     }
 
-    /** Closes the connections to leaders. */
+    /** Closes the connections used for forwarding. */
     @Override
     public void close() {
         channels.close();

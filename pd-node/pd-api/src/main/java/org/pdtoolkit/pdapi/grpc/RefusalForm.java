@@ -12,8 +12,8 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
- * How calls tell a refusal that other calls tell in another way: PD's older calls fail as a whole,
- * and some put everything into one type of error.
+ * Overrides how a call reports errors, to match PD. Some of PD's older calls return every error as
+ * a gRPC status, and others use a single header error type for all errors.
  */
 public final class RefusalForm {
     private final Function<String, RuntimeException> error;
@@ -22,17 +22,17 @@ public final class RefusalForm {
         this.error = error;
     }
 
-    /** Every refusal stands in the header, with this type. */
+    /** Reports every error in the response header, with this type. */
     public static RefusalForm header(ErrorType type) {
         return new RefusalForm(text -> new HeaderError(type, text));
     }
 
-    /** Every refusal is a gRPC status. */
+    /** Reports every error as a gRPC status with this code. */
     public static RefusalForm status(Status.Code code) {
         return new RefusalForm(text -> code.toStatus().withDescription(text).asRuntimeException());
     }
 
-    /** The same call with refusals in this form. */
+    /** Wraps a handler so that its errors are reported in this style. */
     public <Q, A> Function<Q, CompletionStage<A>> of(Function<Q, CompletionStage<A>> call) {
         return request -> {
             try {
@@ -45,7 +45,10 @@ public final class RefusalForm {
         };
     }
 
-    /** That this member does not lead any more is told in the same way by all calls. */
+    /**
+     * Converts a failure. Loss of leadership is left as it is, because all calls report it the same
+     * way.
+     */
     private Throwable formed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof Refusal refused) {

@@ -21,14 +21,14 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
- * A unary call: the common checks before it, and the one way in which calls end. The answer gets
- * the header of success, unless it has one; a {@link HeaderError} becomes an answer with nothing
- * but a header; a status stays one.
+ * Runs a unary call: checks the common preconditions, invokes the handler and sends the result. A
+ * response without a header gets the success header. A {@link HeaderError} becomes a response that
+ * contains only a header. A gRPC status is sent unchanged.
  *
- * <p>Messages are of many types that have the field {@code header} in common, hence its
+ * <p>The message types share no interface, so the {@code header} field is accessed through protobuf
  * descriptors.
  *
- * <p>Thread: network loops; the answer leaves from whichever thread completes it.
+ * <p>Thread: network event loops; the response is sent by the thread that completes it.
  */
 public final class UnaryCall<Q extends Message, A extends Message>
         implements ServerCalls.UnaryMethod<Q, A> {
@@ -73,7 +73,10 @@ public final class UnaryCall<Q extends Message, A extends Message>
                 failure -> fail(client, failure));
     }
 
-    /** What {@link Access#ANY_MEMBER} does not look at may be missing or of another type. */
+    /**
+     * Returns the request header. For {@link Access#ANY_MEMBER} calls it may be missing or of
+     * another type; the default header is returned then.
+     */
     private RequestHeader header(Q request) {
         return requestHeader != null
                         && request.getField(requestHeader) instanceof RequestHeader present
@@ -116,7 +119,7 @@ public final class UnaryCall<Q extends Message, A extends Message>
                 : new HeaderError(row.header(), refused.getMessage());
     }
 
-    /** Leadership lost is a status, everything else stands in the header. */
+    /** Converts loss of leadership to a gRPC status, and any other failure to a header error. */
     private static RuntimeException translated(PlacementException refused) {
         if (refused.error() == PlacementError.NOT_LEADER
                 || refused.error() == PlacementError.NOT_LEADER_ANYMORE) {
@@ -127,7 +130,7 @@ public final class UnaryCall<Q extends Message, A extends Message>
                 type == ErrorType.OK ? ErrorType.UNKNOWN : type, PlacementErrorRows.text(refused));
     }
 
-    /** An unexpected failure, in the form in which PD lets them through. */
+    /** Records an unexpected failure and returns it as UNKNOWN with its message, as PD does. */
     public static Status internal(Throwable cause) {
         FailureLog.record("grpc", cause);
         return Status.UNKNOWN.withDescription(String.valueOf(cause.getMessage()));

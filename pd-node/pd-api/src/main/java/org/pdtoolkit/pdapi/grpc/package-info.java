@@ -1,12 +1,12 @@
 /**
- * PD's gRPC services on the client port: {@code pdpb.PD}, {@code meta_storagepb.MetaStorage} and
- * the health service that clients poll.
+ * The shared parts of PD's gRPC services: handler registration, preconditions, error conversion and
+ * forwarding to the leader. The handlers are in one subpackage per subject.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.grpc.PdCallTable}, then look at {@link
- * org.pdtoolkit.server.pd.grpc.IdCalls}: a class for each noun adds its calls to the table, which
- * makes the checks that all have in common. All of it runs on the network loops and never blocks.
+ * <p>Start with {@link org.pdtoolkit.pdapi.grpc.PdCallTable}, then read {@link
+ * org.pdtoolkit.pdapi.grpc.member.IdCalls} as an example. Handlers run on the network event loops
+ * and never block.
  *
- * <p>"Who serves" problems are gRPC statuses, "what you asked" problems are errors inside the
+ * <p>A node that cannot serve a call returns a gRPC status. An invalid request gets an error in the
  * response header.
  */
 package org.pdtoolkit.pdapi.grpc;

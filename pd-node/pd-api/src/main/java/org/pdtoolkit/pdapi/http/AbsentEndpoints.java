@@ -9,18 +9,20 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 
 /**
- * HttpEndpoints of PD whose subject pd-node does not have. They say so, so that nobody takes it for
- * a mistake in the path. Where PD's own builds lack the subject too, the words are theirs.
+ * Handles the PD endpoints that pd-node does not implement. They respond with an explanation, so
+ * that users do not mistake a 404 for a typo in the path. Where a default build of PD lacks the
+ * feature too, the status is PD's.
  */
 public final class AbsentEndpoints implements HttpEndpoints {
     private static final String PLUGIN =
-            "plugin is disabled, please `PLUGIN=1 $(MAKE) pd-server` first";
+            "plugin is not supported: pd-node cannot run PD's Go plugins";
 
     @Override
     public void addTo(Router router) {
         router.add("POST", PdApi.V1 + "/plugin", absent("load " + PLUGIN))
                 .add("DELETE", PdApi.V1 + "/plugin", absent("unload " + PLUGIN));
-        HttpEndpoint noProfiles = absent("profiles are Go's: use jcmd and JFR on this server");
+        HttpEndpoint noProfiles =
+                absent("Go profiles are not available: pd-node runs on the JVM; use jcmd or JFR");
         for (String path :
                 List.of(
                         PdApi.V1 + "/debug/pprof/{name}",
@@ -33,16 +35,20 @@ public final class AbsentEndpoints implements HttpEndpoints {
         router.add(
                         "POST",
                         resources + "/primary/transfer",
-                        absent("the PD leader manages resources: use /pd/api/v1/leader/transfer"))
+                        absent(
+                                "the resource manager runs on the PD leader: use"
+                                        + " /pd/api/v1/leader/transfer"))
                 .add(
                         "PUT",
                         resources + "/admin/log",
-                        absent("the PD leader manages resources: use /pd/api/v1/admin/log"))
+                        absent(
+                                "the resource manager runs on the PD leader: use"
+                                        + " /pd/api/v1/admin/log"))
                 .add(
                         "POST",
                         resources + "/config/controller/ru-version/{keyspace}",
-                        absent("versions of request units by keyspace are not built"));
-        // As PD answers while pd-server.metric-storage names none.
+                        absent("setting the request unit version per keyspace is not supported"));
+        // PD responds like this when pd-server.metric-storage is not set.
         HttpEndpoint noStorage =
                 (call, variables) ->
                         V2Api.done(
@@ -55,7 +61,7 @@ public final class AbsentEndpoints implements HttpEndpoints {
             router.add("GET", PdApi.V1 + "/metric/" + name, noStorage)
                     .add("POST", PdApi.V1 + "/metric/" + name, noStorage);
         }
-        // With replication-mode dr-auto-sync every member writes the file by itself.
+        // In dr-auto-sync mode, each member writes its own DR_STATE file.
         router.add(
                 "POST",
                 PdApi.V1 + "/admin/persist-file/{name}",
@@ -65,7 +71,8 @@ public final class AbsentEndpoints implements HttpEndpoints {
                                         ? HttpReply.of(
                                                 501,
                                                 Replies.TEXT,
-                                                "members of this server keep DR_STATE themselves")
+                                                "not supported: each pd-node member"
+                                                        + " writes its own DR_STATE file")
                                         : HttpReply.of(
                                                 500,
                                                 "text/plain; charset=UTF-8",

@@ -20,12 +20,12 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.placement.PdCluster;
 
-/** The cluster as a whole, and this node. */
+/** Serves the cluster's ID and status, and this node's version, status and ping endpoints. */
 public final class ClusterEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final String NEVER = "0001-01-01T00:00:00Z";
 
-    /** RFC 3339 with as many digits of the fraction as needed. */
+    /** RFC 3339, without trailing zeros in the fraction. */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
                     .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
@@ -39,7 +39,9 @@ public final class ClusterEndpoints implements HttpEndpoints {
     private final IntSupplier maxReplicas;
 
     /**
-     * @param maxReplicas replication.max-replicas
+     * Creates the endpoints.
+     *
+     * @param maxReplicas returns {@code replication.max-replicas}
      */
     public ClusterEndpoints(PdCluster cluster, NodeInfo node, IntSupplier maxReplicas) {
         this.cluster = cluster;
@@ -111,7 +113,9 @@ public final class ClusterEndpoints implements HttpEndpoints {
     }
 
     /**
-     * @param unixNanos 0 for never
+     * Formats a time as Go's JSON encoder does.
+     *
+     * @param unixNanos the time, or 0 for Go's zero time
      */
     public static String time(long unixNanos) {
         return unixNanos == 0

@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Adds pages that ask the cluster or change it. What such a page throws, or what its future fails
- * with, is answered in PD's form.
+ * Registers {@code /pd/api/v1} endpoints that read or change the cluster. An exception that an
+ * endpoint throws or completes with becomes a response in PD's error format.
  */
 public final class ClusterRoutes {
     private final Router router;
@@ -30,14 +30,16 @@ public final class ClusterRoutes {
     }
 
     /**
-     * @param known whether this member can answer for the cluster
+     * Creates a registrar with a custom bootstrap check.
+     *
+     * @param known returns whether this member can serve cluster requests
      */
     public ClusterRoutes(Router router, BooleanSupplier known) {
         this.router = router;
         this.known = known;
     }
 
-    /** A page that is not even asked before the cluster has its first store. */
+    /** Adds an endpoint that is called only after the cluster is bootstrapped. */
     public ClusterRoutes add(String method, String path, HttpEndpoint page) {
         return always(
                 method,
@@ -46,7 +48,7 @@ public final class ClusterRoutes {
                         known.getAsBoolean() ? page.answer(call, variables) : notBootstrapped());
     }
 
-    /** A page that looks at the request first. */
+    /** Adds an endpoint that is called even if the cluster is not bootstrapped. */
     public ClusterRoutes always(String method, String path, HttpEndpoint page) {
         router.add(
                 method,
@@ -85,7 +87,7 @@ public final class ClusterRoutes {
                 : FailureReplies.failed(cause);
     }
 
-    /** What is said of a failure, whatever the form. */
+    /** Returns the client message for a failure, without an HTTP status or JSON wrapping. */
     public static String text(Throwable cause) {
         if (isMissing(cause)) {
             return ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED.namedText();
@@ -93,7 +95,10 @@ public final class ClusterRoutes {
         return FailureReplies.failureText(cause);
     }
 
-    /** PD has the same words for a follower that was asked to answer by itself. */
+    /**
+     * Returns whether the failure is reported as "not bootstrapped". PD uses that error too when a
+     * follower is asked to serve the request itself.
+     */
     public static boolean isMissing(Throwable cause) {
         return cause instanceof PlacementException refused
                 && (refused.error() == PlacementError.NOT_BOOTSTRAPPED

@@ -8,18 +8,18 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.access.OpenApi;
 
-/** The OpenAPI description, also where builds of PD with Swagger have theirs. */
+/** Serves the OpenAPI description, also at the path where PD builds with Swagger serve theirs. */
 public final class DescriptionEndpoints implements HttpEndpoints {
     static final String PATH = PdApi.V1 + "/openapi.json";
 
-    /** Made when it is first asked for. */
+    /** Holds the response, which is built on first use. */
     private static final class Made {
         static final HttpReply REPLY = Replies.tree(200, OpenApi.document());
     }
 
     @Override
     public void addTo(Router router) {
-        // Not on the network loop, which also gives out timestamps.
+        // Build the document off the network event loop, which also serves timestamps.
         HttpEndpoint page = (call, variables) -> CompletableFuture.supplyAsync(() -> Made.REPLY);
         router.add("GET", PATH, page).add("GET", "/swagger/doc.json", page);
     }

@@ -14,7 +14,7 @@ import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdLeadership.Election;
 
-/** The last elections of a PD leader, from any member. PD has no such page. */
+/** Lists the recent PD leader elections. Any member serves this endpoint; PD does not have it. */
 public final class ElectionEndpoints implements HttpEndpoints {
     static final String PATH = PdApi.V1 + "/members/elections";
 

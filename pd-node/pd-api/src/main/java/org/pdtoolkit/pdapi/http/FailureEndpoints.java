@@ -21,9 +21,12 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
-/** Lists contained failures, and deletes stored records that cannot be read. PD has neither. */
+/**
+ * Lists internal errors and invalid stored records, and deletes such records. PD does not have
+ * these endpoints.
+ */
 public final class FailureEndpoints implements HttpEndpoints {
-    /** Each member serves this path itself, also without a quorum. */
+    /** Each member serves this path itself, even without a quorum. */
     static final String FAILURES = "/admin/failures";
 
     private final PdCluster cluster;
@@ -94,7 +97,7 @@ public final class FailureEndpoints implements HttpEndpoints {
             return Change.none(
                     Replies.message(
                             404,
-                            "'%s' is not an invalid record; 'pdctl doctor' lists those that are"
+                            "'%s' is not a known invalid record; run 'pdctl doctor' to list them"
                                     .formatted(path)));
         }
         if (!isDeletable(path)) {

@@ -26,11 +26,11 @@ import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Answers on a follower by asking the leader: the follower copies the answer back and never sends
- * its client elsewhere.
+ * Proxies HTTP requests from a follower to the leader. The follower returns the leader's response
+ * and never redirects the client.
  *
- * <p>Without a known leader the first API waits, since the next leader is usually a moment away;
- * the second answers at once. A request that another member passed on is not passed on again.
+ * <p>If no leader is known, a v1 request waits, because an election is usually short; a v2 request
+ * fails immediately. A request that another member has forwarded is not forwarded again.
  *
  * <p>Thread: any; never blocks.
  */
@@ -39,7 +39,7 @@ final class LeaderProxy {
     private static final long PAUSE_MILLIS = 50;
     private static final long WAIT_MILLIS_MAX = 3_000;
 
-    /** Of the request, written anew by the client library or here. */
+    /** Request headers that are not copied, because the HTTP client or this class sets them. */
     private static final Set<String> REQUEST_ANEW =
             Set.of(
                     "accept-encoding",
@@ -50,7 +50,7 @@ final class LeaderProxy {
                     "x-forwarded-for",
                     "x-forwarded-port");
 
-    /** Of the answer, written anew by this node. */
+    /** Response headers that are not copied, because this node sets them. */
     private static final Set<String> ANSWER_ANEW =
             Set.of(
                     "access-control-allow-headers",
@@ -77,7 +77,10 @@ final class LeaderProxy {
     }
 
     /**
-     * @param local answers here, in case this node becomes the leader while it waits
+     * Forwards a request to the leader.
+     *
+     * @param local serves the request on this node, if it becomes the leader while the request
+     *     waits
      */
     CompletionStage<HttpReply> forward(
             HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
@@ -158,7 +161,7 @@ final class LeaderProxy {
                 response.statusCode(), EndToEndFields.of(fields, ANSWER_ANEW), response.body());
     }
 
-    /** Encodes what {@link URI} refuses and clients send nevertheless. */
+    /** Percent-encodes the characters that clients send but {@link URI} rejects. */
     static String legal(String target) {
         StringBuilder out = new StringBuilder(target.length());
         for (byte signed : target.getBytes(StandardCharsets.UTF_8)) {

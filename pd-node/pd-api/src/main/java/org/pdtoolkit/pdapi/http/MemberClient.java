@@ -15,11 +15,11 @@ import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * Sends HTTP requests to other members and to stores, with this node's certificate when TLS is on.
- * Redirects are not followed.
+ * Sends HTTP requests to other members and to stores, with this node's certificate if TLS is
+ * enabled. Redirects are not followed.
  *
- * <p>Thread: any; never blocks. The client behind it is built on first use: most nodes are asked
- * nothing for a while, and its classes cost start-up time.
+ * <p>Thread: any; only {@link #get} blocks. The JDK client is created on first use, because loading
+ * its classes would slow down start-up and most nodes do not need it at first.
  */
 public final class MemberClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -30,15 +30,18 @@ public final class MemberClient {
     private HttpClient client;
 
     /**
-     * @param tls files of this node
+     * Creates a client.
+     *
+     * @param tls this node's TLS files
      */
     public MemberClient(Optional<TlsFiles> tls) {
         this.tls = tls;
     }
 
     /**
-     * Whether this member answers its ping at this client URL. Two members may advertise the same
-     * URL; older ones do not say who they are. Never fails.
+     * Returns whether the named member responds to a ping at this client URL. The name is checked
+     * because two members may advertise the same URL; older versions do not send it. The future
+     * never fails.
      */
     public CompletableFuture<Boolean> ping(String name, String clientUrl) {
         HttpRequest.Builder request;
@@ -50,7 +53,7 @@ public final class MemberClient {
         return client().sendAsync(
                         request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
                         HttpResponse.BodyHandlers.discarding())
-                // The request's own limit ends with the header of the answer.
+                // The request timeout applies only until the response headers arrive.
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle(
                         (response, failure) ->
@@ -69,11 +72,11 @@ public final class MemberClient {
     }
 
     /**
-     * Returns the body of a 200 response to GET. Unlike the other methods, this one blocks.
+     * Sends a GET request, blocks, and returns the body of a 200 response.
      *
-     * @param target host, port and path; the scheme depends on whether this node uses TLS
-     * @param timeout for the whole exchange, including the body
-     * @throws IOException on any other status, a timeout, or a body above {@code bytesMax}
+     * @param target the host, port and path; the scheme depends on whether this node uses TLS
+     * @param timeout the limit for the whole exchange, including the body
+     * @throws IOException on any other status, a timeout, or a body larger than {@code bytesMax}
      */
     public byte[] get(String target, Duration timeout, int bytesMax)
             throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.Refusal;
 final class PatternSize {
     static final int DEPTH_MAX = 100;
 
-    /** Sizes stop growing here, so that they cannot overflow. */
+    /** The cap on computed sizes, which prevents overflow. */
     private static final long SATURATED = Integer.MAX_VALUE;
 
     private static final int UNICODE_CLASS_SIZE = 100;
@@ -24,7 +24,7 @@ final class PatternSize {
 
     private static final int UNFOLDABLE_LAST = 0x1C88;
 
-    /** Stands for a member of a class that is a class itself, such as {@code \d}. */
+    /** Marks an element of a character class that is itself a class, such as {@code \d}. */
     private static final int CLASS = -1;
 
     private final String regex;
@@ -135,7 +135,7 @@ final class PatternSize {
 
     private void skipClass() {
         at += regex.startsWith("^", at) ? 1 : 0;
-        // A bracket in first place is literal.
+        // A closing bracket in the first position is a literal.
         for (boolean first = true; at < regex.length(); first = false) {
             if (regex.charAt(at) == ']' && !first) {
                 at++;
@@ -156,7 +156,8 @@ final class PatternSize {
     private void fold(int low, int high) {
         if (foldsCase && low <= UNFOLDABLE_LAST && high >= UNFOLDABLE_FIRST) {
             throw RequestPattern.refusal(
-                    "U+%04X to U+%04X cannot be matched without case: leave them out",
+                    "case-insensitive matching of U+%04X to U+%04X is not supported:"
+                            + " remove them from the expression",
                     UNFOLDABLE_FIRST, UNFOLDABLE_LAST);
         }
         classes += foldsCase ? Math.max(0, high - low) / FOLDED_CHARACTERS_PER_ELEMENT : 0;

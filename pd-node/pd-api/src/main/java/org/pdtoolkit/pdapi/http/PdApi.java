@@ -12,9 +12,9 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
- * Who answers PD's REST calls, which are below {@code /pd}: some paths, and requests that ask for
- * it, are answered here; all others by the PD leader, which a follower asks before it even looks
- * whether it knows the path.
+ * Decides which member serves a request under {@code /pd}. This member serves the member-local
+ * paths and requests with the {@link #ALLOW_FOLLOWER} header. A follower forwards all other
+ * requests to the PD leader, without checking whether the path exists.
  *
  * <p>Thread: any; never blocks.
  */
@@ -22,10 +22,16 @@ public final class PdApi implements HttpApi.Dispatcher {
     public static final String V1 = "/pd/api/v1";
     public static final String ALLOW_FOLLOWER = "PD-Allow-follower-handle";
 
-    /** Who answers a ping: another member may advertise the same URL. */
+    /**
+     * The response header that identifies the pinged member. Two members may advertise the same
+     * URL.
+     */
     static final String MEMBER_NAME = "PD-Member-Name";
 
-    /** Shows what this node was started with, beside the replicated settings. */
+    /**
+     * Served locally, because it returns this node's startup configuration along with the
+     * replicated settings.
+     */
     private static final String CONFIG = V1 + "/config";
 
     private static final String V2 = "/pd/api/v2";
@@ -47,9 +53,11 @@ public final class PdApi implements HttpApi.Dispatcher {
     private final LeaderProxy proxy;
 
     /**
-     * @param client asks the leader
-     * @param name of this node
-     * @param timer for waits; its tasks are short
+     * Creates the dispatcher.
+     *
+     * @param client sends requests to the leader
+     * @param name the name of this node
+     * @param timer schedules the retries while no leader is known; its tasks are short
      */
     public PdApi(
             PdLeadership leadership,
@@ -60,7 +68,7 @@ public final class PdApi implements HttpApi.Dispatcher {
         this.proxy = new LeaderProxy(leadership, client, name, timer);
     }
 
-    /** A member's name as the value of a header field. */
+    /** Percent-encodes a name for use as a header value. */
     static String fieldText(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }

@@ -8,18 +8,18 @@ import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * A regular expression from a request, in the syntax of Go's {@code regexp} package. It matches a
- * string if it matches any part of it.
+ * string if it matches any substring.
  *
  * <p>RE2/J matches in time proportional to the size of the compiled program times the length of the
- * input. It bounds neither, so this class does: see {@link PatternSize} for the first.
+ * input. RE2/J limits neither, so this class does. {@link PatternSize} estimates the program size.
  *
- * <p>Thread: one at a time; an instance serves one request.
+ * <p>Not thread-safe; an instance serves one request.
  */
 public final class RequestPattern implements Predicate<String> {
     static final int CHARS_MAX = 4_096;
     static final int SIZE_MAX = 5_000;
 
-    /** Instructions times characters, over all strings of one request. */
+    /** The limit on program instructions times input characters, summed over one request. */
     static final long STEPS_MAX = 100_000_000;
 
     private final Pattern pattern;
@@ -30,6 +30,8 @@ public final class RequestPattern implements Predicate<String> {
     }
 
     /**
+     * Compiles an expression.
+     *
      * @throws Refusal if the expression is invalid or too large
      */
     public static RequestPattern compile(String regex) {
@@ -51,6 +53,8 @@ public final class RequestPattern implements Predicate<String> {
     }
 
     /**
+     * Returns whether the expression matches.
+     *
      * @throws Refusal if this request has used up {@link #STEPS_MAX}
      */
     @Override
@@ -58,7 +62,8 @@ public final class RequestPattern implements Predicate<String> {
         steps += (long) pattern.programSize() * (input.length() + 1);
         if (steps > STEPS_MAX) {
             throw refusal(
-                    "expression too expensive: it needs more than %d steps for the names to search",
+                    "expression too expensive: matching needs more than %d steps; use a"
+                            + " simpler one",
                     STEPS_MAX);
         }
         return pattern.matcher(input).find();

@@ -15,8 +15,8 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * HttpEndpoints that only do something where parts of PD run as services of their own. Here they
- * answer as a PD does that runs in one process, which is what clients ask them to find out.
+ * Handles the endpoints of PD's microservice mode. They respond as a PD without microservices does,
+ * because clients call them to detect the mode.
  */
 public final class ServiceEndpoints implements HttpEndpoints {
     private static final String SERVICES = Router.V2_ROOT + "/ms";
@@ -43,7 +43,7 @@ public final class ServiceEndpoints implements HttpEndpoints {
                 .add("DELETE", GROUPS + "/{id}", group())
                 .add("PATCH", GROUPS + "/{id}", group())
                 .add("PATCH", GROUPS + "/{id}/{node}", group())
-                // The address of a node may come with its slashes.
+                // A node address may be a URL with unescaped slashes.
                 .add("PATCH", GROUPS + "/{id}/{scheme}/{nothing}/{node}", group())
                 .add("POST", GROUPS + "/{id}/alloc", group())
                 .add("POST", GROUPS + "/{id}/split", page(this::split))
@@ -69,7 +69,7 @@ public final class ServiceEndpoints implements HttpEndpoints {
         return id == null || (id instanceof Long number && number >= 0 && number <= GROUP_MAX);
     }
 
-    /** None of these pages works before the cluster is bootstrapped. */
+    /** Wraps an endpoint to require a bootstrapped cluster and a valid keyspace group ID. */
     private HttpEndpoint page(HttpEndpoint page) {
         return (call, variables) ->
                 V2Api.answer(

@@ -24,7 +24,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
-/** The forms of PD's second API, {@code /pd/api/v2}: bodies, answers, and refusals. */
+/** Parses request bodies and builds responses and errors in the format of {@code /pd/api/v2}. */
 public final class V2Api {
 
     private V2Api() {}
@@ -41,7 +41,9 @@ public final class V2Api {
         return CompletableFuture.completedFuture(reply);
     }
 
-    /** The answer of a call, or its refusal, whether that is thrown or comes later. */
+    /**
+     * Runs a handler and converts its synchronous or asynchronous failure into an error response.
+     */
     public static CompletionStage<HttpReply> answer(Supplier<CompletionStage<HttpReply>> call) {
         CompletionStage<HttpReply> answer;
         try {
@@ -52,7 +54,7 @@ public final class V2Api {
         return answer.exceptionally(V2Api::failed);
     }
 
-    /** A page that works only once the cluster has its first store. */
+    /** Wraps an endpoint so that it fails until the cluster is bootstrapped. */
     public static HttpEndpoint page(PdCluster cluster, HttpEndpoint page) {
         return (call, variables) ->
                 answer(
@@ -67,7 +69,7 @@ public final class V2Api {
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof Refusal refused) {
-            // PD calls a body that it cannot read plain text, though it answers in JSON.
+            // For an unparsable body, PD sends a JSON error with the content type text/plain.
             return HttpReply.of(
                     refused.row().httpStatus(),
                     refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
@@ -77,11 +79,11 @@ public final class V2Api {
     }
 
     /**
-     * The object that a request brings.
+     * Parses the request body as a JSON object.
      *
-     * @param type how PD names what it should be, for the text of a refusal
-     * @return empty for {@code null}
-     * @throws Refusal it brings something else
+     * @param type the name of PD's Go type for the body, used in error messages
+     * @return the fields; empty for JSON {@code null}
+     * @throws Refusal if the body is not a JSON object
      */
     public static Map<?, ?> body(HttpCall call, String type) {
         if (call.body().length == 0) {
@@ -109,7 +111,7 @@ public final class V2Api {
                 value, "Go value of type " + (type.startsWith("map") ? "" : "handlers.") + type);
     }
 
-    /** The names of a struct's fields may be written in any case. */
+    /** Go matches the field names of a struct case-insensitively. */
     private static Map<String, Object> inAnyCase(Map<?, ?> fields) {
         Map<String, Object> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         fields.forEach((name, value) -> found.put((String) name, value));
@@ -120,7 +122,7 @@ public final class V2Api {
         return unread("json: cannot unmarshal %s into %s".formatted(kind(value), target));
     }
 
-    /** PD names the cause as its message, and then once more as the cause. */
+    /** Returns the error for an unparsable body. PD's message contains the cause twice. */
     public static Refusal unread(String cause) {
         return new Refusal(DataErrors.BODY_NOT_READ, cause + ": " + cause);
     }
@@ -138,7 +140,7 @@ public final class V2Api {
         return value instanceof Map<?, ?> ? "object" : "array";
     }
 
-    /** A text of a body; empty when it is not there. */
+    /** Returns a string field, or the empty string if it is absent. */
     public static String text(Map<?, ?> body, String name, String type) {
         Object value = body.get(name);
         if (value == null) {
@@ -151,7 +153,7 @@ public final class V2Api {
     }
 
     /**
-     * A number or a switch of a body; null when it is not there.
+     * Returns an integer or boolean field, or null if it is absent.
      *
      * @param kind {@code Integer} or {@code Boolean}
      */
@@ -169,7 +171,7 @@ public final class V2Api {
                         .formatted(type, name, kind == Integer.class ? "int" : "bool"));
     }
 
-    /** An id of 32 bits without a sign; empty when it is not there. */
+    /** Returns an unsigned 32-bit ID field, or empty if it is absent. */
     public static OptionalLong id(Map<?, ?> body, String name, String type) {
         Object value = body.get(name);
         if (value == null) {
@@ -186,7 +188,9 @@ public final class V2Api {
                                 name));
     }
 
-    /** Texts by name; a null among them is empty. */
+    /**
+     * Returns a field that maps names to strings. A null value becomes an empty {@code Optional}.
+     */
     public static Map<String, Optional<String>> texts(Map<?, ?> body, String name, String type) {
         Object value = body.get(name);
         Map<String, Optional<String>> texts = new TreeMap<>();

@@ -12,51 +12,97 @@ import org.pdtoolkit.schedule.cluster.RegionSurvey;
 import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
 
 /**
- * The figures of the cluster that this member leads. What happens is counted as it happens. What
- * goes up and down is read every ten seconds, as PD does, and a scrape shows the last reading; all
- * regions are looked at on a thread apart, less often the longer that takes. Members that do not
- * lead have nothing to tell.
+ * Publishes the scheduling metrics of the cluster while this member is the PD leader.
+ *
+ * <p>Counters are updated as events occur. Gauges are sampled every ten seconds, as in PD, and a
+ * scrape returns the latest sample. Region statistics need a scan of all regions, which runs on a
+ * background thread; the longer a scan takes, the less often it runs. Followers publish no samples.
  *
  * <p>Thread: any; never blocks.
  */
 public final class ClusterMetrics {
-    /** Time between two calls of {@link #read}. */
+    /** The interval between calls of {@link #read}. */
     public static final long READ_MILLIS = 10_000;
 
-    /** Looking at all regions takes at most this part of a processor's time. */
+    /**
+     * The pause after a region scan, as a multiple of its duration. Limits scans to about 2% of one
+     * CPU.
+     */
     private static final long SURVEY_SHARE = 50;
 
-    /** What {@link #read} fills, with what it says. */
+    /** The gauges that {@link #read} samples, with their help texts. */
     private static final Map<String, String> GAUGES =
             Map.ofEntries(
-                    Map.entry("pd_scheduler_store_status", "Load and scores of each store."),
-                    Map.entry("pd_cluster_status", "State and size of each store, to be added up."),
-                    Map.entry("pd_cluster_placement_status", "Stores by their location labels."),
-                    Map.entry("pd_cluster_store_limit", "Peers a minute that a store may move."),
-                    Map.entry("pd_cluster_progress", "How far stores are that come or go."),
-                    Map.entry("pd_cluster_speed", "MiB a second of stores that come or go."),
-                    Map.entry("pd_cluster_eta", "Seconds left to stores that come or go."),
-                    Map.entry("pd_config_status", "Settings of scheduling."),
-                    Map.entry("pd_scheduling_allowance_status", "What keeps scheduling halted."),
-                    Map.entry("pd_scheduler_status", "Schedulers: 1 when it may work."),
-                    Map.entry("pd_scheduler_op_influence", "What operators are about to change."),
-                    Map.entry("pd_scheduler_tolerant_resource", "Differences left as they are."),
-                    Map.entry("pd_scheduler_evicted_slow_store_status", "Stores evicted as slow."),
-                    Map.entry("pd_scheduler_hot_peers_summary", "What stores carry on average."),
-                    Map.entry("pd_hotspot_status", "Hot regions of each store and their load."),
-                    Map.entry("pd_hotcache_status", "Hot peers remembered, and what makes one."),
-                    Map.entry("pd_checker_region_list", "Regions looked at before their turn."),
-                    Map.entry("pd_checker_patrol_regions_time", "Seconds for all regions once."),
-                    Map.entry("pd_rule_manager_status", "Placement rules and their groups."),
-                    Map.entry("pd_region_label_status", "Rules that label regions, their ranges."));
+                    Map.entry(
+                            "pd_scheduler_store_status",
+                            "Scores, sizes and traffic of each store."),
+                    Map.entry(
+                            "pd_cluster_status",
+                            "State, size and peer counts of each store; sum over stores"
+                                    + " for cluster totals."),
+                    Map.entry(
+                            "pd_cluster_placement_status",
+                            "Location labels of each store; the value is 1."),
+                    Map.entry(
+                            "pd_cluster_store_limit",
+                            "Store limit, in peers added or removed per minute."),
+                    Map.entry(
+                            "pd_cluster_progress",
+                            "Progress of stores that are being added or removed, from 0 to 1."),
+                    Map.entry(
+                            "pd_cluster_speed",
+                            "Data transfer rate of stores being added or removed, in"
+                                    + " MiB per second."),
+                    Map.entry(
+                            "pd_cluster_eta",
+                            "Estimated seconds until a store is fully added or removed."),
+                    Map.entry("pd_config_status", "Current values of scheduling settings."),
+                    Map.entry(
+                            "pd_scheduling_allowance_status",
+                            "1 if scheduling is halted, by cause."),
+                    Map.entry(
+                            "pd_scheduler_status",
+                            "1 if the scheduler may run, 0 if it is paused or"
+                                    + " scheduling is halted."),
+                    Map.entry(
+                            "pd_scheduler_op_influence",
+                            "Expected effect of running operators on each store's"
+                                    + " leader count or region size."),
+                    Map.entry(
+                            "pd_scheduler_tolerant_resource",
+                            "Imbalance between stores that a balance scheduler tolerates."),
+                    Map.entry(
+                            "pd_scheduler_evicted_slow_store_status",
+                            "1 for each store whose leaders are evicted because it is slow."),
+                    Map.entry(
+                            "pd_scheduler_hot_peers_summary",
+                            "Average load per TiKV store, by traffic type and dimension."),
+                    Map.entry("pd_hotspot_status", "Number and load of hot regions on each store."),
+                    Map.entry(
+                            "pd_hotcache_status",
+                            "Size and hotness thresholds of the hot peer cache of each store."),
+                    Map.entry(
+                            "pd_checker_region_list",
+                            "Number of regions queued for checking ahead of the regular patrol."),
+                    Map.entry(
+                            "pd_checker_patrol_regions_time",
+                            "Duration of the last patrol over all regions, in seconds."),
+                    Map.entry(
+                            "pd_rule_manager_status", "Number of placement rules and rule groups."),
+                    Map.entry(
+                            "pd_region_label_status",
+                            "Number of region label rules and of their key ranges."));
 
     private static final Map<String, String> REGION_GAUGES =
             Map.of(
-                    "pd_regions_status", "Regions in each state.",
-                    "pd_regions_offline_status", "Those with a peer on a store to be removed.",
-                    "pd_regions_label_level", "Regions by the label that keeps their peers apart.");
+                    "pd_regions_status", "Number of regions in each state.",
+                    "pd_regions_offline_status",
+                            "Number of regions with a peer on an offline store, by state.",
+                    "pd_regions_label_level",
+                            "Number of regions by the location label at which their"
+                                    + " peers are isolated.");
 
-    /** Where a long look at all regions runs. */
+    /** Runs the scan of all regions off the scheduling thread. */
     public interface Background {
         void execute(Runnable work, CompletableFuture<?> answer);
     }
@@ -73,7 +119,9 @@ public final class ClusterMetrics {
     private volatile boolean surveying;
 
     /**
-     * @param nanos monotonic
+     * Registers the metrics.
+     *
+     * @param nanos a monotonic clock
      */
     public ClusterMetrics(
             MetricRegistry metrics,
@@ -91,20 +139,22 @@ public final class ClusterMetrics {
         REGION_GAUGES.forEach((name, help) -> metrics.gauges(name, help, () -> regions));
     }
 
-    /** Scheduling begins: this member leads. Thread: "regions". */
+    /**
+     * Attaches the event counters when this member starts scheduling as leader. Thread: "regions".
+     */
     public void begun(Scheduling state) {
         state.operators().watch(operators);
         state.trail(decisions);
         state.scatter().watch(scatters);
     }
 
-    /** This member does not lead any more. */
+    /** Clears the gauges when this member stops being the leader. */
     public void ended() {
         readings = Readings.NONE;
         regions = Readings.NONE;
     }
 
-    /** Reads what goes up and down. */
+    /** Samples the gauges on the scheduling thread, and starts a region scan if one is due. */
     public CompletableFuture<Void> read() {
         return cluster.ask(
                 state -> {
@@ -147,7 +197,7 @@ public final class ClusterMetrics {
                 .forEach(
                         (label, n) ->
                                 counted.put("pd_regions_label_level", Map.of("type", label), n));
-        // PD's alert rule on missing peers asks for this spelling.
+        // PD's alert rule for missing peers uses this spelling.
         counted.put(
                 "pd_regions_status",
                 Map.of("type", "miss_peer_region_count"),

@@ -10,11 +10,11 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Trail;
 
 /**
- * Counts what checkers and schedulers look at, and why they pass stores and regions over. Where PD
- * has a name for the reason, it is the one here.
+ * Counts checker and scheduler runs, and the reasons for which they skip stores and regions. Label
+ * values are PD's wherever PD has a name for the reason.
  *
- * <p>Thread: "regions". It hears a hundred thousand things a second, so each count is looked up by
- * its labels only once.
+ * <p>Thread: "regions". Called up to 100,000 times a second, so each counter is looked up by its
+ * labels only once and then cached.
  */
 final class DecisionMetrics implements Trail {
     private static final String SOURCE = " source";
@@ -31,27 +31,28 @@ final class DecisionMetrics implements Trail {
     DecisionMetrics(MetricRegistry metrics) {
         metrics.counters(
                         "pd_checker_event_count",
-                        "Regions that checkers have looked at, and why they left them.",
+                        "Number of region checks, by checker and outcome.",
                         checkers)
                 .counters(
                         "pd_scheduler_event_count",
-                        "Rounds of schedulers, and why regions stayed.",
+                        "Number of scheduler runs and skipped regions, by scheduler and event.",
                         schedulers)
                 .counters(
                         "pd_schedule_operator_limit",
-                        "How often nothing was begun because enough operators were running.",
+                        "Number of times that no operator was created because a schedule"
+                                + " limit was reached.",
                         limits)
                 .counters(
                         "pd_schedule_source_filter",
-                        "How often a store was not asked to give anything.",
+                        "Number of times that a filter rejected a store as the source of a move.",
                         sources)
                 .counters(
                         "pd_schedule_target_filter",
-                        "How often a store was not offered anything.",
+                        "Number of times that a filter rejected a store as the target of a move.",
                         targets);
     }
 
-    /** The counts of one who decides. */
+    /** The cached counters of one checker or scheduler. */
     private final class Counted {
         private final String scope;
         private final boolean checks;
@@ -111,7 +112,7 @@ final class DecisionMetrics implements Trail {
     @Override
     public void passedOver(String by, Reason reason, long regionId, long storeId) {
         if (!by.contains("-checker") && !by.contains("-scheduler")) {
-            // Rules and the like, which speak for a checker.
+            // Other sources, such as placement rules, report on behalf of a checker.
             return;
         }
         String filter = filter(reason);
@@ -122,7 +123,7 @@ final class DecisionMetrics implements Trail {
         }
     }
 
-    /** Which operators are limited. */
+    /** Returns the kind of operator whose schedule limit applies to this checker or scheduler. */
     private static String kind(String scope) {
         if (scope.contains("hot-region")) {
             return "hot-region";
@@ -156,7 +157,7 @@ final class DecisionMetrics implements Trail {
         };
     }
 
-    /** Null when the reason is not about a store itself. */
+    /** Returns PD's filter name for the reason, or null if the reason does not concern a store. */
     private static String filter(Reason reason) {
         return switch (reason) {
             case STORE_ALREADY_HAS_PEER -> "exclude-filter";

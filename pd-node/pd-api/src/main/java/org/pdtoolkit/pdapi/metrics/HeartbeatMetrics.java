@@ -15,18 +15,18 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Counts what stores report and what they are told.
+ * Counts and times the heartbeats of stores and the messages sent back to them.
  *
  * <p>Source: {@code server/metrics.go} and {@code pkg/schedule/hbstream/metric.go} in PD.
  *
- * <p>Thread: any; who counts never waits.
+ * <p>Thread: any; never blocks.
  */
 public final class HeartbeatMetrics {
     private static final String[] LABELS = {"address", "store", "type", "status"};
     private static final long FIRST_NANOS = 100_000;
     private static final int BOUNDS = 20;
 
-    /** Every 30 seconds to 10 minutes: PD's bounds. */
+    /** PD's histogram buckets: steps of 30 seconds, up to 10 minutes. */
     private static final long BUCKETS_MILLIS = 30_000;
 
     private static final int BUCKETS_BOUNDS = 20;
@@ -46,7 +46,7 @@ public final class HeartbeatMetrics {
             new Histograms(HeartbeatMetrics::bucketIntervals, "address", "store");
     private final Map<Long, OfStore> byStore = new ConcurrentHashMap<>();
 
-    /** The counts of one store, so that its labels are not put together each time. */
+    /** The cached metrics of one store, which avoid a label lookup for each heartbeat. */
     private final class OfStore {
         final LongAdder taken;
         final LongAdder refused;
@@ -68,31 +68,39 @@ public final class HeartbeatMetrics {
     }
 
     /**
-     * @param addresses of the stores by their ids
+     * Registers the metrics.
+     *
+     * @param addresses returns the address of a store by its ID
      */
     public HeartbeatMetrics(MetricRegistry metrics, LongFunction<String> addresses) {
         this.addresses = addresses;
         metrics.counters(
                         "pd_scheduler_region_heartbeat",
-                        "Reports about regions by what became of them.",
+                        "Number of region heartbeats, by store and result.",
                         reports)
                 .counters(
                         "pd_hbstream_region_message",
-                        "Commands and refusals sent to stores.",
+                        "Number of commands and errors sent to stores on region heartbeat streams.",
                         messages)
-                .counters("pd_cluster_region_event", "What was new in reports.", events)
-                .counters("pd_server_bucket_report", "Reports about the parts of regions.", buckets)
+                .counters(
+                        "pd_cluster_region_event",
+                        "Number of region heartbeats that updated the region cache or storage.",
+                        events)
+                .counters(
+                        "pd_server_bucket_report",
+                        "Number of region bucket reports, by store and result.",
+                        buckets)
                 .histograms(
                         "pd_server_bucket_report_interval_seconds",
-                        "Time for which such a report counts.",
+                        "Length of the period that a region bucket report covers.",
                         bucketIntervals)
                 .histograms(
                         "pd_scheduler_handle_region_heartbeat_duration_seconds",
-                        "Time of reports about regions: for each the average of its batch.",
+                        "Time to process a region heartbeat, averaged over its batch.",
                         regions)
                 .histograms(
                         "pd_scheduler_handle_store_heartbeat_duration_seconds",
-                        "From a store's heartbeat to its answer.",
+                        "Time from receiving a store heartbeat to sending the response.",
                         stores);
     }
 
@@ -107,7 +115,7 @@ public final class HeartbeatMetrics {
         return counts == null ? byStore.computeIfAbsent(storeId, OfStore::new) : counts;
     }
 
-    /** A region's report was dealt with. */
+    /** Counts a processed region heartbeat. */
     public void reported(RegionChange change) {
         Peer leader = change.region().leader();
         if (leader != null) {
@@ -122,7 +130,7 @@ public final class HeartbeatMetrics {
         }
     }
 
-    /** Reports were dealt with one after the other. */
+    /** Records the processing time of a batch of region heartbeats. */
     public void handled(List<Region> reported, long nanos) {
         for (Region region : reported) {
             if (region.leader() != null) {
@@ -131,16 +139,16 @@ public final class HeartbeatMetrics {
         }
     }
 
-    /** A store was told something, or did not take it. */
+    /** Counts a message that was sent to a store or could not be delivered. */
     public void sent(long storeId, boolean taken) {
         OfStore store = of(storeId);
         (taken ? store.pushed : store.lost).increment();
     }
 
     /**
-     * A store has told how the load of a region is spread.
+     * Counts a region bucket report.
      *
-     * @param storeId 0: PD does not know which one
+     * @param storeId the reporting store, or 0 if it is unknown
      */
     public void bucketsReported(long storeId, boolean taken, long periodMillis) {
         String store = storeId == 0 ? "" : Long.toUnsignedString(storeId);
@@ -152,7 +160,7 @@ public final class HeartbeatMetrics {
         }
     }
 
-    /** A store's heartbeat was answered. */
+    /** Records the processing time of a store heartbeat. */
     public void answered(long storeId, long nanos) {
         of(storeId).heartbeats.record(nanos);
     }

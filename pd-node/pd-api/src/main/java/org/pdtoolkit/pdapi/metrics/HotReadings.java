@@ -11,7 +11,7 @@ import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Where the load is: hot peers of each store, and what stores carry on average.
+ * Samples the hot-region gauges: the hot peers of each store, and the average store load.
  *
  * <p>Source: {@code collectHotMetrics} in PD's {@code pkg/schedule/coordinator.go}.
  *
@@ -34,8 +34,10 @@ final class HotReadings {
     }
 
     /**
-     * @param role of the peers, in the names of the figures of one store
-     * @param kind the same, in the names of the averages
+     * Samples one traffic type for leaders or for all peers.
+     *
+     * @param role the peer role as spelled in the labels of per-store gauges
+     * @param kind the peer role as spelled in the labels of the averages
      */
     private void read(Traffic traffic, String role, String kind, List<StoreLoad> loads) {
         Loads sum = Loads.NONE;

@@ -16,20 +16,20 @@ import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 
 /**
- * Counts what becomes of operators.
+ * Counts operator events and records operator durations.
  *
  * <p>Source: {@code pkg/schedule/operator/metrics.go} in PD.
  */
 final class OperatorMetrics implements OperatorWatch {
-    /** PD's buckets. */
+    /** PD's histogram buckets. */
     private static final long[] SECONDS = {
         1, 2, 4, 8, 16, 20, 40, 60, 90, 120, 180, 240, 300, 480, 600, 720, 900, 1200, 1800, 3600
     };
 
-    /** From 1 MiB to half a TiB. */
+    /** The number of size buckets: from 1 MiB to 512 GiB. */
     private static final int SIZES = 20;
 
-    /** What the hot region scheduler calls its operators. */
+    /** Matches the descriptions of the hot region scheduler's operators. */
     private static final Pattern HOT = Pattern.compile("(move|transfer)-hot-(read|write)-(\\w+)");
 
     private final Counters events = new Counters("type", "event");
@@ -41,30 +41,34 @@ final class OperatorMetrics implements OperatorWatch {
     private final Counters cooled = new Counters("type", "rw", "store", "direction", "dim");
 
     OperatorMetrics(MetricRegistry metrics) {
-        metrics.counters("pd_schedule_operators_count", "What has happened to operators.", events)
+        metrics.counters(
+                        "pd_schedule_operators_count",
+                        "Number of operator events, by operator type and event.",
+                        events)
                 .counters(
                         "pd_schedule_operator_exceeded_store_limit",
-                        "Operators that a store had no room for.",
+                        "Number of operators rejected because they would exceed a store limit.",
                         exceeded)
                 .histograms(
                         "pd_schedule_operator_region_size",
-                        "Sizes in MiB of the regions of operators that have started.",
+                        "Region size of started operators, in MiB.",
                         sizes)
                 .histograms(
                         "pd_schedule_finish_operators_duration_seconds",
-                        "From start to end of operators that have succeeded.",
+                        "Duration of successful operators.",
                         durations)
                 .histograms(
                         "pd_schedule_finish_operator_steps_duration_seconds",
-                        "How long the steps of operators have taken.",
+                        "Duration of finished operator steps.",
                         steps)
                 .counters(
                         "pd_scheduler_balance_direction",
-                        "Stores that balancing has moved something from or to.",
+                        "Number of leaders and peers that balancing moved into or out of"
+                                + " each store.",
                         balanced)
                 .counters(
                         "pd_scheduler_hot_region_direction",
-                        "Stores that load was taken from or given to.",
+                        "Number of hot leaders and peers moved into or out of each store.",
                         cooled);
     }
 
@@ -100,7 +104,7 @@ final class OperatorMetrics implements OperatorWatch {
         if ((!isHot && !balances) || operator.moves().isEmpty()) {
             return;
         }
-        // A peer that takes its leader along is one move.
+        // Moving a peer together with its leadership counts as one move.
         var moves = operator.moves();
         Operator.Move move = moves.get(moves.size() - 1);
         String from = Long.toUnsignedString(move.from());
@@ -121,7 +125,7 @@ final class OperatorMetrics implements OperatorWatch {
         steps.of(name(step)).record(millis);
     }
 
-    /** PD's name of the step. */
+    /** Returns PD's name for the step. */
     private static String name(Step step) {
         if (step instanceof EnterJoint) {
             return "ChangePeerV2Enter";

@@ -7,37 +7,40 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.schedule.replication.DrState;
 
 /**
- * How far regions are replicated between two places.
+ * Metrics of the dr-auto-sync replication mode.
  *
  * <p>Source: {@code pkg/replication/metrics.go} in PD.
  */
 public final class ReplicationMetrics {
     private ReplicationMetrics() {}
 
-    /** Registers {@code pd_replication_dr_*}; 0 with another mode than {@code dr-auto-sync}. */
+    /**
+     * Registers {@code pd_replication_dr_*}. The values are 0 unless the mode is {@code
+     * dr-auto-sync}.
+     */
     public static void register(
             MetricRegistry metrics,
             Supplier<ReplicationMode.Progress> progress,
             LongSupplier ticks) {
         metrics.gauge(
                         "pd_replication_dr_state",
-                        "1 sync, 2 waits to be async, 3 async, 4 recovers.",
+                        "DR state: 1 sync, 2 async_wait, 3 async, 4 sync_recover.",
                         () -> progress.get().status().map(s -> number(s.state())).orElse(0))
                 .gauge(
                         "pd_replication_dr_state_id",
-                        "Id of the state.",
+                        "ID of the current DR state.",
                         () -> progress.get().status().map(s -> s.id()).orElse(0L))
                 .gauge(
                         "pd_replication_dr_recovered_region",
-                        "Regions that are in both places again.",
+                        "Number of regions that are back in sync during DR recovery.",
                         () -> progress.get().syncedRegions())
                 .gauge(
                         "pd_replication_dr_recover_progress",
-                        "Their part of all regions.",
+                        "Progress of DR recovery, as a fraction of all regions.",
                         () -> progress.get().recovered())
                 .counter(
                         "pd_replication_dr_tick_total",
-                        "How often it was looked whether the state has to change.",
+                        "Number of DR state checks.",
                         ticks::getAsLong);
     }
 

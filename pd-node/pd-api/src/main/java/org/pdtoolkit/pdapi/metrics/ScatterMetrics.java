@@ -6,7 +6,7 @@ import org.pdtoolkit.schedule.scheduler.ScatterWatch;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Counts what becomes of regions that are to be scattered, and on which stores they end up.
+ * Counts the outcomes of region scattering and the stores that scattered peers are placed on.
  *
  * <p>Source: {@code pkg/schedule/scatter/metrics.go} in PD.
  */
@@ -20,11 +20,11 @@ final class ScatterMetrics implements ScatterWatch {
     ScatterMetrics(MetricRegistry metrics) {
         metrics.counters(
                         "pd_schedule_scatter_operators_count",
-                        "What became of regions to be scattered.",
+                        "Number of region scatter attempts, by outcome.",
                         ends)
                 .counters(
                         "pd_schedule_scatter_distribution",
-                        "Peers and leaders that scattered regions have on a store.",
+                        "Number of peers and leaders that scattering placed on each store.",
                         places);
     }
 

@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.scheduler.Tolerance;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * What people have set, which schedulers run, and what checkers still have before them.
+ * Samples the gauges for settings, scheduler status, checker queues and rule counts.
  *
  * <p>Source: {@code collect} in PD's {@code pkg/statistics/store_collection.go} and {@code
  * CollectSchedulerMetrics} in {@code pkg/schedule/schedulers/scheduler_controller.go}.
@@ -22,7 +22,9 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Thread: "regions".
  */
 final class SettingReadings {
-    /** Settings that dashboards show, each under the last part of its name. */
+    /**
+     * The settings that PD's dashboards show. The label is the setting's name without its section.
+     */
     private static final List<Setting> SHOWN =
             List.of(
                     Setting.LEADER_SCHEDULE_LIMIT,
@@ -86,7 +88,7 @@ final class SettingReadings {
             String path = setting.path();
             put("pd_config_status", path.substring(path.indexOf('.') + 1), number);
         }
-        // PD spells this one differently here.
+        // PD's metric label differs from the name of this setting.
         boolean repairs = settings.on(Setting.ENABLE_MAKE_UP_REPLICA);
         put("pd_config_status", "enable-makeup-replica", repairs ? 1 : 0);
         readings.put(
@@ -126,8 +128,8 @@ final class SettingReadings {
     }
 
     /**
-     * What operators are about to change on stores, away from it or towards it, and what balancing
-     * leaves as it is.
+     * Samples the influence of running operators on each store, and the imbalance that the balance
+     * schedulers tolerate.
      */
     private void influence() {
         for (Store store : cluster.stores().all()) {

@@ -21,14 +21,14 @@ import org.pdtoolkit.schedule.store.StoreLimits.Change;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * What is known of each store.
+ * Samples the per-store gauges.
  *
  * <p>Source: {@code pkg/statistics/store_collection.go} in PD.
  *
  * <p>Thread: "regions".
  */
 final class StoreReadings {
-    /** One of these is 1 for a store that is there to stay. */
+    /** The health states. Exactly one is 1 for a store that is not offline or a tombstone. */
     private static final List<String> HEALTH =
             List.of("down", "unhealth", "disconnected", "slow", "up");
 
@@ -77,7 +77,7 @@ final class StoreReadings {
         readings.put("pd_cluster_status", labels, value);
     }
 
-    /** Ones and zeros, which dashboards add up. */
+    /** Sets the state gauges of a store to 0 or 1. Dashboards sum them to count stores. */
     private void counts(Store store) {
         String health = store.up() ? health(store) : "";
         for (String one : HEALTH) {

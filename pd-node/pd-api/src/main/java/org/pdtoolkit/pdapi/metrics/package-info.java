@@ -1,8 +1,10 @@
 /**
- * The figures that PD's dashboards and alert rules read of the cluster: operators, checkers,
- * schedulers, stores, regions, heartbeats. Names and labels are PD's, of which its Grafana page and
- * its alert rules are the list.
+ * The cluster metrics that PD's Grafana dashboard and alert rules use: operators, checkers,
+ * schedulers, stores, regions and heartbeats. Metric names and labels are PD's.
  *
- * <p>Start reading at {@link org.pdtoolkit.server.pd.metrics.ClusterMetrics}.
+ * <p>Unlike the HTTP and gRPC adapters, this package reads the scheduling state directly, on the
+ * scheduling thread, because sampling that state is its purpose. It never changes the state.
+ *
+ * <p>Start with {@link org.pdtoolkit.pdapi.metrics.ClusterMetrics}.
  */
 package org.pdtoolkit.pdapi.metrics;

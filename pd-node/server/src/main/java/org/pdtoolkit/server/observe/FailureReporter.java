@@ -7,9 +7,9 @@ import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
- * Logs and counts the failures that the running cluster contains.
+ * Logs and counts the internal errors and invalid records that scheduling reports and survives.
  *
- * <p>Thread: "regions"; {@link #invalidRecords} on any.
+ * <p>Thread: "regions"; {@link #invalidRecords} may be called from any thread.
  */
 public final class FailureReporter implements Failures.Listener {
     private static final Logger LOG = LogManager.getLogger(FailureReporter.class);
@@ -41,7 +41,7 @@ public final class FailureReporter implements Failures.Listener {
         invalidRecords.decrementAndGet();
     }
 
-    /** Resets the count at the end of a term: only the leader reads the records. */
+    /** Resets the count at the end of a leader term, because only the leader reads the records. */
     public void reset() {
         invalidRecords.set(0);
     }

@@ -12,14 +12,14 @@ import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.StepDownReason;
 
 /**
- * How the lease of the PD leader is kept.
+ * Metrics for the renewal of the PD leader's lease.
  *
  * <p>Source: {@code pkg/election/metrics.go} in PD.
  *
- * <p>Thread: {@link #count} one at a time; scrapes any.
+ * <p>Thread: calls of {@link #count} must not overlap; scrapes may run on any thread.
  */
 final class LeaseMetrics {
-    /** What PD calls this lease; others of it do not exist here. */
+    /** PD's {@code purpose} label for the leader lease. PD's other leases do not exist here. */
     private static final String PURPOSE = "leader election";
 
     private static final String LEFT = "pd_lease_local_ttl_remaining_seconds";
@@ -35,34 +35,37 @@ final class LeaseMetrics {
             new Histograms(() -> Histogram.ofDurations(ANSWER_NANOS, ANSWER_BOUNDS), "purpose");
     private final Counters ends = new Counters("purpose", "reason");
 
-    /** When the lease runs out; empty while this member has none. */
+    /** When the lease expires; empty if this member holds none. */
     private volatile OptionalLong deadlineNanos = OptionalLong.empty();
 
-    /** Of the last renewal in this term. */
+    /** When the last successful renewal of this term completed. */
     private OptionalLong answeredNanos = OptionalLong.empty();
 
     /**
-     * @param nanos monotonic
+     * Registers the metrics.
+     *
+     * @param nanos a monotonic clock
      */
     LeaseMetrics(MetricRegistry metrics, LongSupplier nanos) {
         this.nanos = nanos;
         metrics.histograms(
                         "pd_lease_keepalive_request_duration_seconds",
-                        "From a renewal of the PD leader's lease to its answer.",
+                        "Duration of keep-alive requests for the PD leader's lease.",
                         requests)
                 .histograms(
                         "pd_lease_keepalive_tick_interval_seconds",
-                        "Between two renewals; a long one means that this member was held up.",
+                        "Interval between lease keep-alive requests; a long one means"
+                                + " that this member stalled.",
                         ticks)
                 .histograms(
                         "pd_lease_keepalive_response_interval_seconds",
-                        "Between two answers that renewed the lease.",
+                        "Interval between successful lease keep-alive responses.",
                         answers)
                 .counters(
                         "pd_lease_renewal_termination_total",
-                        "Leases that were not renewed any more, by the reason.",
+                        "Number of times that lease renewal stopped, by reason.",
                         ends)
-                .gauges(LEFT, "What is left of the lease that this member holds.", this::left);
+                .gauges(LEFT, "Seconds until the leader lease of this member expires.", this::left);
     }
 
     private static Histogram times() {

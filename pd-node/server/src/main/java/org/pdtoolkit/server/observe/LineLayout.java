@@ -12,15 +12,15 @@ import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 
 /**
- * One line an entry: {@code ts level logger thread msg}, and {@code error} if there is one, as
- * {@code key=value} or as a JSON object.
+ * Formats each log entry as one line, either as {@code key=value} pairs or as a JSON object. The
+ * fields are {@code ts level logger thread msg}, plus {@code error} if there is an exception.
  *
- * <p>Names and values come from clients and peers as well, so control characters are always
- * escaped: nobody can forge an entry or steer a terminal. In text, the stack trace follows in lines
- * that begin with a tab.
+ * <p>Messages can contain input from clients and peers, so control characters are always escaped.
+ * This prevents forged entries and terminal escape sequences. In text format, a stack trace follows
+ * on lines that begin with a tab.
  *
- * <p>Written here rather than as a pattern, because parsing a pattern makes Log4j load all of its
- * plugins, which is most of its start-up time.
+ * <p>A pattern layout is avoided because parsing a pattern makes Log4j load all its plugins, which
+ * takes most of its start-up time.
  */
 final class LineLayout extends AbstractStringLayout {
     private static final DateTimeFormatter TIMESTAMP =
@@ -31,9 +31,11 @@ final class LineLayout extends AbstractStringLayout {
     private final boolean forJournal;
 
     /**
-     * @param json JSON objects instead of key=value
-     * @param forJournal whether lines start with a priority such as {@code <4>}, as systemd's
-     *     journal understands it
+     * Creates a layout.
+     *
+     * @param json whether to write JSON objects instead of key=value pairs
+     * @param forJournal whether lines start with a priority such as {@code <4>}, for systemd's
+     *     journal
      */
     LineLayout(boolean json, boolean forJournal) {
         super(StandardCharsets.UTF_8);
@@ -105,7 +107,9 @@ final class LineLayout extends AbstractStringLayout {
         return event.getLevel().name().toLowerCase(Locale.ROOT);
     }
 
-    /** The class alone is unique enough in this project and keeps the line short. */
+    /**
+     * Returns the simple class name, which is unique enough in this project and keeps lines short.
+     */
     private static String logger(LogEvent event) {
         String name = event.getLoggerName();
         return name.substring(name.lastIndexOf('.') + 1);
@@ -117,7 +121,7 @@ final class LineLayout extends AbstractStringLayout {
         return trace.toString();
     }
 
-    /** Quoted only if something in it would end the value. */
+    /** Appends a value, quoting it only if it is empty or contains special characters. */
     private static void value(StringBuilder line, String text) {
         boolean plain = !text.isEmpty() && text.chars().allMatch(LineLayout::isPlain);
         if (plain) {
@@ -147,7 +151,7 @@ final class LineLayout extends AbstractStringLayout {
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
                 default -> {
-                    // Format characters can reverse or hide what follows them on a terminal.
+                    // Unicode format characters can reverse or hide later text on a terminal.
                     if (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT) {
                         line.append(String.format("\\u%04x", (int) c));
                     } else {
@@ -158,7 +162,7 @@ final class LineLayout extends AbstractStringLayout {
         }
     }
 
-    /** Priorities of syslog, as sd-daemon(3) writes them. */
+    /** Returns the syslog priority prefix defined in sd-daemon(3). */
     private static String priority(Level level) {
         return switch (level.getStandardLevel()) {
             case FATAL -> "<2>";

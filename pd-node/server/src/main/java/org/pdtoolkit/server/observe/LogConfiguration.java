@@ -17,9 +17,15 @@ import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.LoggerConfig;
 
-/** Log4j's configuration, made of the node's and never of a file that Log4j would look for. */
+/**
+ * A Log4j configuration built from the node's settings. Log4j's own configuration files are never
+ * read.
+ */
 final class LogConfiguration extends AbstractConfiguration {
-    /** Own entries follow the configured level; libraries at most warn, unless one debugs. */
+    /**
+     * The loggers that use the configured level. Libraries log at WARN, or at INFO if the
+     * configured level is DEBUG or TRACE.
+     */
     static final String OWN_LOGGERS = "org.pdtoolkit";
 
     private final LogSettings settings;
@@ -27,7 +33,7 @@ final class LogConfiguration extends AbstractConfiguration {
     LogConfiguration(LogSettings settings) {
         super(null, ConfigurationSource.NULL_SOURCE);
         this.settings = settings;
-        // The node's own end calls Logging.stop, after its last entry.
+        // The node calls Logging.stop itself, after its last log entry.
         isShutdownHookEnabled = false;
         setName("pd-node");
     }
@@ -64,7 +70,7 @@ final class LogConfiguration extends AbstractConfiguration {
         if (settings.maxBackups() == 0) {
             strategy.setFileIndex("nomax");
         } else {
-            // The newest old file is number 1, and the one behind the last number is deleted.
+            // The newest rotated file is number 1; files beyond the maximum are deleted.
             strategy.setFileIndex("min").setMax(Integer.toString(settings.maxBackups()));
         }
         if (settings.maxDays() > 0) {

@@ -3,7 +3,10 @@ package org.pdtoolkit.server.observe;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The log file cannot be written; the message names the file and the reason, for the user. */
+/**
+ * Thrown if the log file cannot be written. The message is for the user and names the file and the
+ * cause.
+ */
 public final class LogFileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

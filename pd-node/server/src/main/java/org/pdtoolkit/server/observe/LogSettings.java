@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import org.apache.logging.log4j.Level;
 
 /**
- * How to log.
+ * The logging settings.
  *
- * @param level least severe level of the node's own entries
- * @param json JSON objects instead of key=value
- * @param forJournal whether standard error is systemd's journal
- * @param file log file, or null for standard error
- * @param maxBytes size at which a new file is begun
- * @param maxDays days that old files are kept, 0 for ever
- * @param maxBackups old files that are kept, 0 for all
+ * @param level the minimum level of the node's own entries
+ * @param json whether to write JSON objects instead of key=value pairs
+ * @param forJournal whether standard error is connected to systemd's journal
+ * @param file the log file, or null for standard error
+ * @param maxBytes the size at which the file is rotated
+ * @param maxDays how many days rotated files are kept; 0 for no limit
+ * @param maxBackups how many rotated files are kept; 0 for no limit
  */
 record LogSettings(
         Level level,

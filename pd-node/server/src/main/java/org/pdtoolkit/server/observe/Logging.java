@@ -17,10 +17,11 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.wire.Redaction;
 
 /**
- * Sets Log4j up from the node's configuration, without looking for files of its own.
+ * Configures Log4j from the node's configuration, without searching for Log4j configuration files.
  *
- * <p>Everything logs through Log4j's API; Netty finds it by itself, and gRPC's java.util.logging is
- * passed on. Entries are written by the thread that logs. All methods may be called by any thread.
+ * <p>All code logs through the Log4j API. Netty detects Log4j by itself, and gRPC's
+ * java.util.logging output is forwarded. Entries are written synchronously by the logging thread.
+ * All methods are thread-safe.
  */
 public final class Logging {
     private static final List<String> LEVELS =
@@ -29,7 +30,7 @@ public final class Logging {
     private Logging() {}
 
     /**
-     * Starts logging; call once, before anything logs.
+     * Starts logging. Must be called once, before anything logs.
      *
      * @throws LogFileException if the log file cannot be written
      */
@@ -56,7 +57,7 @@ public final class Logging {
             checkWritable(settings.file().toAbsolutePath());
         }
         LogConfiguration configuration = new LogConfiguration(settings);
-        // Asking for the context first would start it with whatever Log4j finds lying about.
+        // Getting the context first would start it with any configuration file that Log4j finds.
         LoggerContext context =
                 Configurator.initialize(Logging.class.getClassLoader(), configuration);
         if (context.getConfiguration() != configuration) {
@@ -66,10 +67,10 @@ public final class Logging {
     }
 
     /**
-     * Changes the level of the node's own entries at once.
+     * Changes the level of the node's own entries, with immediate effect.
      *
      * @param level trace, debug, info, warn, error or fatal
-     * @throws IllegalArgumentException if it is none of these; the message says so
+     * @throws IllegalArgumentException for any other level
      */
     public static void setLevel(String level) {
         String word = level.toLowerCase(Locale.ROOT);
@@ -85,7 +86,7 @@ public final class Logging {
         context.updateLoggers();
     }
 
-    /** Level of the node's own entries, in lower case. */
+    /** Returns the level of the node's own entries, in lower case. */
     public static String level() {
         return LoggerContext.getContext(false)
                 .getConfiguration()
@@ -95,12 +96,15 @@ public final class Logging {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** Writes out what is pending and closes the file; later entries are lost. */
+    /** Flushes and closes the log. Later entries are lost. */
     public static void stop() {
         LogManager.shutdown(false, true);
     }
 
-    /** Log4j would only report a file that it cannot open, and go on without a log. */
+    /**
+     * Fails early if the file is not writable. Log4j would only print a warning and continue
+     * without a log.
+     */
     private static void checkWritable(Path file) {
         try {
             Files.createDirectories(file.getParent());
@@ -119,7 +123,7 @@ public final class Logging {
         root.addHandler(new ForwardingHandler());
     }
 
-    /** Hands entries of java.util.logging to Log4j, whose levels then decide. */
+    /** Forwards java.util.logging records to Log4j, which filters them by its own levels. */
     private static final class ForwardingHandler extends Handler {
         private final java.util.logging.Formatter formatter =
                 new java.util.logging.SimpleFormatter();
@@ -146,7 +150,7 @@ public final class Logging {
 
         @Override
         public void flush() {
-            // Log4j writes every entry out at once.
+            // Log4j flushes after every entry.
         }
 
         @Override

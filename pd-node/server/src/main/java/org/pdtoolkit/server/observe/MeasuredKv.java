@@ -11,13 +11,13 @@ import org.pdtoolkit.net.observe.Histograms;
 import org.pdtoolkit.net.observe.MetricRegistry;
 
 /**
- * The store for PD's own use: measures its transactions, for PD's dashboards. Those of etcd's
- * clients do not pass here.
+ * Wraps the replicated store to time PD's own transactions, for PD's dashboards. Transactions from
+ * etcd clients do not pass through it.
  *
  * <p>Thread: any.
  */
 public final class MeasuredKv implements ReplicatedKv {
-    /** PD's buckets: from 1 ms to 65 s. */
+    /** PD's histogram buckets: from 1 ms to 65 s. */
     private static final long FIRST_NANOS = 1_000_000;
 
     private static final int BOUNDS = 17;
@@ -40,7 +40,7 @@ public final class MeasuredKv implements ReplicatedKv {
         failures = durations.of("failed");
         metrics.histograms(
                 "pd_txn_handle_txns_duration_seconds",
-                "Transactions of this member's PD on the replicated store.",
+                "Duration of PD's own transactions on the replicated store.",
                 durations);
     }
 

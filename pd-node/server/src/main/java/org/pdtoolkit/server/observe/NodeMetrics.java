@@ -8,10 +8,14 @@ import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.placement.PdLeadership;
 
-/** Figures of consensus and leadership, under PD's and etcd's names where they exist. */
+/**
+ * Registers the Raft, storage and leadership metrics, under PD's and etcd's names where those
+ * exist.
+ */
 public final class NodeMetrics {
     private static final String RAFT_STATE = "pd_server_etcd_state";
-    private static final String RAFT_STATE_HELP = "Term and log of this member.";
+    private static final String RAFT_STATE_HELP =
+            "Raft term, committed index and applied index of this member.";
 
     private NodeMetrics() {}
 
@@ -19,11 +23,11 @@ public final class NodeMetrics {
     public static void register(MetricRegistry metrics, Consensus consensus, String etcdVersion) {
         metrics.gauge(
                         "etcd_server_has_leader",
-                        "Whether or not a leader exists. 1 is existence, 0 is not.",
+                        "1 if this member knows a Raft leader, 0 otherwise.",
                         () -> one(consensus.leaderId() != 0))
                 .gauge(
                         "etcd_server_is_leader",
-                        "Whether or not this member is a leader. 1 if is, 0 otherwise.",
+                        "1 if this member is the Raft leader, 0 otherwise.",
                         () -> one(consensus.leaderId() == consensus.memberId()))
                 .counter(
                         "etcd_server_leader_changes_seen_total",
@@ -31,39 +35,46 @@ public final class NodeMetrics {
                         consensus::leaderChanges)
                 .gauge("pd_raft_term", "Current Raft term of this member.", consensus::term)
                 .gauge(RAFT_STATE, RAFT_STATE_HELP, Map.of("type", "term"), consensus::term)
-                .gauge("pd_raft_members", "Members of the Raft group.", () -> members(consensus))
+                .gauge(
+                        "pd_raft_members",
+                        "Number of members in the Raft group.",
+                        () -> members(consensus))
                 .gauge(
                         "etcd_server_id",
-                        "Server or member ID in hexadecimal format. 1 for 'server_id' label.",
+                        "Member ID in hexadecimal, in the server_id label; the value is 1.",
                         Map.of("server_id", Long.toHexString(consensus.memberId())),
                         () -> 1)
                 .gauge(
                         "etcd_server_version",
-                        "Which version is running. 1 for 'server_version' label.",
+                        "etcd API version of this member, in the server_version label;"
+                                + " the value is 1.",
                         Map.of("server_version", etcdVersion),
                         () -> 1)
                 .gauge(
                         "etcd_cluster_version",
-                        "Which version is running. 1 for 'cluster_version' label.",
+                        "etcd API version of the cluster, in the cluster_version label;"
+                                + " the value is 1.",
                         Map.of("cluster_version", etcdVersion),
                         () -> 1);
     }
 
-    /** Registers the role as PD leader and PD's version. */
+    /** Registers the gauges for PD leadership and the PD version. */
     public static void registerPd(MetricRegistry metrics, PdLeadership leadership, String version) {
         metrics.gauge(
                         "service_member_role",
-                        "The leadership role of this member of a service.",
+                        "1 if this member is the PD leader, 0 otherwise.",
                         Map.of("service", "PD"),
                         () -> one(leadership.serving()))
                 .gauge(
                         "pd_server_info",
-                        "Version of this server. 1 for the label.",
+                        "Server version, in the version label; the value is 1.",
                         Map.of("version", version),
                         () -> 1);
     }
 
-    /** Registers how far the log has come, how large the store is and what is in it. */
+    /**
+     * Registers the Raft log indexes, the size of the store, and its key, watch and lease counts.
+     */
     public static void registerStore(MetricRegistry metrics, Maintenance store, long quotaBytes) {
         registerCounts(metrics, store);
         metrics.gauge(
@@ -90,69 +101,78 @@ public final class NodeMetrics {
                         () -> store.progress().totalBytes())
                 .gauge(
                         "etcd_mvcc_db_total_size_in_use_in_bytes",
-                        "Size of what is live in the store in bytes, estimated.",
+                        "Estimated size of the live data in the store, in bytes.",
                         () -> {
                             Maintenance.Progress now = store.progress();
                             return Math.min(now.liveBytes(), now.totalBytes());
                         })
                 .gauge(
                         "etcd_server_quota_backend_bytes",
-                        "Size of the store in bytes at which writes are refused.",
+                        "Storage quota in bytes; writes are rejected above this size.",
                         () -> quotaBytes);
     }
 
     private static void registerCounts(MetricRegistry metrics, Maintenance store) {
         metrics.gauge(
                         "etcd_server_proposals_pending",
-                        "Requests of this member that wait for their log entry.",
+                        "Number of proposals from this member that are waiting to be applied.",
                         () -> store.counts().pendingProposals())
                 .counter(
                         "etcd_server_proposals_failed_total",
-                        "Requests of this member whose outcome was not heard of.",
+                        "Number of proposals from this member that failed with an unknown outcome.",
                         () -> store.counts().failedProposals())
                 .counter(
                         "etcd_server_slow_apply_total",
-                        "Log entries that took more than 100 ms to apply.",
+                        "Number of log entries that took more than 100 ms to apply.",
                         () -> store.counts().slowApplies())
                 .gauge(
                         "etcd_debugging_mvcc_current_revision",
-                        "Newest revision of this member.",
+                        "Current revision of the store on this member.",
                         () -> store.counts().revision())
                 .gauge(
                         "etcd_debugging_mvcc_compact_revision",
-                        "Revision of the last compaction, -1 before the first.",
+                        "Revision of the last compaction, or -1 if there has been none.",
                         () -> store.counts().compactRevision())
-                .gauge("etcd_debugging_mvcc_keys_total", "Live keys.", () -> store.counts().keys())
-                .counter("etcd_mvcc_put_total", "Puts applied.", () -> store.counts().puts())
+                .gauge(
+                        "etcd_debugging_mvcc_keys_total",
+                        "Number of keys at the current revision.",
+                        () -> store.counts().keys())
+                .counter(
+                        "etcd_mvcc_put_total",
+                        "Number of put operations applied.",
+                        () -> store.counts().puts())
                 .counter(
                         "etcd_mvcc_delete_total",
-                        "Deletions applied, also those that found nothing.",
+                        "Number of delete operations applied, including those that matched no key.",
                         () -> store.counts().deletes())
                 .gauge(
                         "etcd_debugging_mvcc_watcher_total",
-                        "Open watches.",
+                        "Number of open watches.",
                         () -> store.counts().watches())
                 .gauge(
                         "etcd_debugging_mvcc_slow_watcher_total",
-                        "Open watches that have not been sent everything yet.",
+                        "Number of watches that lag behind the current revision.",
                         () -> store.counts().slowWatches())
-                .gauge("pd_lease_leases", "Leases granted.", () -> store.counts().leases());
+                .gauge(
+                        "pd_lease_leases",
+                        "Number of active leases.",
+                        () -> store.counts().leases());
     }
 
-    /** Registers how long log and store take, under etcd's names. */
+    /** Registers the disk latency histograms, under etcd's names. */
     public static void registerDisk(
             MetricRegistry metrics, Histogram logWrites, Histogram commits) {
         metrics.histogram(
                         "etcd_disk_wal_fsync_duration_seconds",
-                        "Writes to the log, each with its fsync.",
+                        "Duration of Raft log writes, including the fsync.",
                         logWrites)
                 .histogram(
                         "etcd_disk_backend_commit_duration_seconds",
-                        "Commits of the ordered store; they are not forced.",
+                        "Duration of commits to the storage backend, which do not fsync.",
                         commits);
     }
 
-    /** Registers what passes between the members, under etcd's names. */
+    /** Registers the peer traffic metrics, under etcd's names. */
     public static void registerPeers(
             MetricRegistry metrics,
             LongSupplier sentBytes,
@@ -161,7 +181,7 @@ public final class NodeMetrics {
             Histogram roundTrips) {
         metrics.counter(
                         "etcd_network_peer_sent_bytes_total",
-                        "Bytes sent to other members, snapshots not counted.",
+                        "Bytes sent to other members, excluding snapshots.",
                         sentBytes::getAsLong)
                 .counter(
                         "etcd_network_peer_received_bytes_total",
@@ -169,11 +189,11 @@ public final class NodeMetrics {
                         receivedBytes::getAsLong)
                 .counter(
                         "etcd_network_peer_sent_failures_total",
-                        "Messages to other members that could not leave.",
+                        "Number of messages to other members that could not be sent.",
                         sendFailures::getAsLong)
                 .histogram(
                         "etcd_network_peer_round_trip_time_seconds",
-                        "From a heartbeat to the answer of another member.",
+                        "Round-trip time of heartbeats to other members.",
                         roundTrips);
     }
 

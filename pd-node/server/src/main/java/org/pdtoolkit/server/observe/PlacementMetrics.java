@@ -13,13 +13,13 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.tso.Timestamps;
 
 /**
- * What happens to PD's leader, its timestamps, ids and clock, under the names that PD's dashboards
- * and alerts read. They see a change of the leader in that another member saves timestamps.
+ * Metrics for PD leadership, TSO, ID allocation and the clock, under the names that PD's dashboards
+ * and alert rules use. Those detect a leader change by which member saves the TSO window.
  *
  * <p>Thread: any.
  */
 public final class PlacementMetrics {
-    /** The keyspace group that PD counts under; there is no other. */
+    /** The keyspace group label. Only the default group exists. */
     private static final String GROUP = "0";
 
     private static final String TIME = "pd_cluster_tso";
@@ -29,7 +29,7 @@ public final class PlacementMetrics {
     private final PdTimestamps timestamps;
     private final LeaseMetrics leases;
 
-    /** 1 for each datacentre that this member serves, 0 for one that it has served. */
+    /** 1 for each datacentre whose allocator this member leads, 0 for each that it led before. */
     private final Map<String, AtomicInteger> roles = new ConcurrentHashMap<>();
 
     private final LongAdder saves = new LongAdder();
@@ -45,25 +45,35 @@ public final class PlacementMetrics {
         this.metrics = metrics;
         this.timestamps = timestamps;
         leases = new LeaseMetrics(metrics, System::nanoTime);
-        metrics.gauges(TIME, "Unix milliseconds of the timestamps given out now.", this::time)
-                .gauges(LAG, "Wall clock less these timestamps, in milliseconds.", this::time)
-                .gauges("pd_cluster_id", "Last id that this member may give out.", () -> ids)
-                .gauges("pd_cluster_metadata", "Id of the cluster, as a label.", () -> cluster);
+        metrics.gauges(TIME, "Physical part of the current TSO, in Unix milliseconds.", this::time)
+                .gauges(
+                        LAG,
+                        "Wall clock minus the physical part of the TSO, in milliseconds.",
+                        this::time)
+                .gauges(
+                        "pd_cluster_id",
+                        "Upper end of the ID range that this member has reserved.",
+                        () -> ids)
+                .gauges("pd_cluster_metadata", "Cluster ID, in the type label.", () -> cluster);
         event(metrics, "save", saves);
         event(metrics, "err_save_update_ts", failedSaves);
         event(metrics, "system_time_slow", clockBehind);
         metrics.counter(
                         "pd_monitor_time_jump_back_total",
-                        "Jumps of the wall clock backwards, seen while this member led.",
+                        "Number of backward wall clock jumps seen while this member was"
+                                + " the leader.",
                         clockJumpsBack::sum)
                 .gauge(
                         "pd_tso_role",
-                        "Whether this member gives out timestamps.",
+                        "1 if this member is the TSO allocator, 0 otherwise.",
                         Map.of("group", GROUP),
                         () -> leadership.serving() ? 1 : 0);
     }
 
-    /** Takes a timestamp to see where they are; a member that gives out none has no reading. */
+    /**
+     * Samples the TSO by allocating one timestamp. Returns no samples if this member is not the
+     * allocator.
+     */
     private Readings time() {
         long physical;
         try {
@@ -86,12 +96,12 @@ public final class PlacementMetrics {
     private static void event(MetricRegistry metrics, String type, LongAdder count) {
         metrics.counter(
                 "pd_tso_events",
-                "What happened to the timestamps of this member.",
+                "Number of TSO events on this member, by type.",
                 Map.of("type", type, "group", GROUP),
                 count::sum);
     }
 
-    /** Takes note of {@code event} if there is a figure for it. */
+    /** Updates the metrics that {@code event} affects, if any. */
     public void count(PlacementEvent event) {
         leases.count(event);
         if (event instanceof PlacementEvent.IdsReserved reserved) {
@@ -122,7 +132,7 @@ public final class PlacementMetrics {
                     AtomicInteger role = new AtomicInteger();
                     metrics.gauge(
                             "pd_tso_role",
-                            "Whether this member gives out timestamps.",
+                            "1 if this member is the TSO allocator, 0 otherwise.",
                             Map.of("dc", datacentre, "group", GROUP),
                             role::get);
                     return role;

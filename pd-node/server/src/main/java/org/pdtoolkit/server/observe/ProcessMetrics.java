@@ -14,7 +14,7 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.observe.Readings;
 import org.pdtoolkit.net.work.FailureLog;
 
-/** Figures of the process and its Java machine, under the names every dashboard knows. */
+/** Registers the process and JVM metrics, under the standard Prometheus names. */
 public final class ProcessMetrics {
     private static final Path STATM = Path.of("/proc/self/statm");
     private static final Path STATUS = Path.of("/proc/self/status");
@@ -25,7 +25,7 @@ public final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    /** Registers {@code process_*} and {@code jvm_*}. The management classes load here, once. */
+    /** Registers {@code process_*} and {@code jvm_*}. The first call loads the JMX classes. */
     public static void register(MetricRegistry metrics) {
         double startSeconds = ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3;
         metrics.gauge(
@@ -50,11 +50,11 @@ public final class ProcessMetrics {
                 instanceof com.sun.management.OperatingSystemMXBean machine) {
             metrics.gauge(
                             "pd_service_maxprocs",
-                            "Processors that this process may use.",
+                            "Number of processors available to this process.",
                             machine::getAvailableProcessors)
                     .gauge(
                             "pd_service_memory_quota_bytes",
-                            "Memory that this process and its container may use.",
+                            "Memory available to this process or its container, in bytes.",
                             machine::getTotalMemorySize);
         }
         if (Files.isReadable(STATM)) {
@@ -68,13 +68,13 @@ public final class ProcessMetrics {
                             () -> pages(1) * PAGE_BYTES)
                     .gauge(
                             "process_swap_bytes",
-                            "Memory of the process that the system has moved to a disk.",
+                            "Swapped-out memory of this process, in bytes.",
                             ProcessMetrics::swapped);
         }
         java(metrics);
         metrics.counters(
                 INTERNAL_ERRORS,
-                "Unexpected exceptions that were contained, by component.",
+                "Number of unexpected exceptions that were caught, by component.",
                 ProcessMetrics::internalErrors);
     }
 
@@ -94,12 +94,12 @@ public final class ProcessMetrics {
                 () -> ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage());
         metrics.gauge(
                 "jvm_threads_current",
-                "Threads, daemon threads included.",
+                "Current number of JVM threads, including daemon threads.",
                 () -> ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
             metrics.summary(
                     "jvm_gc_collection_seconds",
-                    "Collections of a garbage collector and the time spent in them.",
+                    "Number and total duration of garbage collections, by collector.",
                     Map.of("gc", gc.getName()),
                     gc::getCollectionCount,
                     () -> gc.getCollectionTime() / 1e3);
@@ -110,12 +110,12 @@ public final class ProcessMetrics {
         Map<String, String> label = Map.of("area", area);
         metrics.gauge(
                         "jvm_memory_bytes_used",
-                        "Memory of an area that is in use.",
+                        "Used bytes of a JVM memory area.",
                         label,
                         () -> usage.get().getUsed())
                 .gauge(
                         "jvm_memory_bytes_max",
-                        "Bound of a memory area, -1 without one.",
+                        "Maximum bytes of a JVM memory area, or -1 if it is unlimited.",
                         label,
                         () -> usage.get().getMax());
     }
@@ -129,7 +129,7 @@ public final class ProcessMetrics {
                 }
             }
         } catch (IOException | NumberFormatException e) {
-            // The figure stays unknown.
+            // Report NaN below.
         }
         return Double.NaN;
     }

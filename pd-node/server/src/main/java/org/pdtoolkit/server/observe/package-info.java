@@ -1,10 +1,11 @@
 /**
- * What the node tells about itself: its log, and its metrics in the Prometheus text format.
+ * The node's logging setup, and its process, Raft and TSO metrics.
  *
- * <p>Log: start reading at {@link org.pdtoolkit.server.observe.Logging}. Everything else in the
- * node writes through Log4j's API and does not know it.
+ * <p>For logging, start with {@link org.pdtoolkit.server.observe.Logging}. The rest of the node
+ * uses only the Log4j API and does not depend on that class.
  *
- * <p>Metrics: start reading at {@link org.pdtoolkit.server.observe.MetricRegistry}. Names that
- * dashboards of PD and etcd use stay; ours are {@code pd_<subsystem>_<noun>_<unit>}.
+ * <p>For metrics, start with {@link org.pdtoolkit.server.observe.NodeMetrics}. Metrics that PD's
+ * and etcd's dashboards use keep their names; new ones are named {@code
+ * pd_<subsystem>_<noun>_<unit>}.
  */
 package org.pdtoolkit.server.observe;

@@ -13,9 +13,9 @@ import java.util.List;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * The one file of a proxy, {@code <data-dir>/proxy/cluster}: {@code {"PeerURLs":["http://…"]}}.
+ * The proxy's only file, {@code <data-dir>/proxy/cluster}, which holds {@code {"PeerURLs":[...]}}.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 final class ClusterFile {
     private static final String FIELD = "PeerURLs";
@@ -27,12 +27,12 @@ final class ClusterFile {
         this.file = dataDir.resolve("proxy").resolve("cluster");
     }
 
-    /** Whether a proxy has run on this data directory. */
+    /** Returns whether a proxy has used this data directory. */
     static boolean present(Path dataDir) {
         return Files.isDirectory(dataDir.resolve("proxy"));
     }
 
-    /** The saved peer URLs; empty before the first were saved. */
+    /** Returns the saved peer URLs, or an empty list if the file does not exist. */
     List<String> read() throws IOException {
         if (!Files.exists(file)) {
             return List.of();
@@ -51,7 +51,7 @@ final class ClusterFile {
         return List.copyOf(urls);
     }
 
-    /** Saves them in one durable step. */
+    /** Saves the peer URLs atomically and durably. */
     void write(List<String> peerUrls) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream(128);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {

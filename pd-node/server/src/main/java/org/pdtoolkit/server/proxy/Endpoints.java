@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
- * Client URLs of the members, in the order in which they are tried.
+ * The client URLs of the members, in the order in which the proxy tries them.
  *
- * <p>The order is new after each refresh, so that several proxies share the members. One that could
- * not be reached is put aside for a while.
+ * <p>Each refresh shuffles the order, so that several proxies spread their load over the members.
+ * An unreachable endpoint is skipped for a while.
  *
- * <p>Thread: any; never blocks, except where it says so.
+ * <p>Thread: any; only {@link #update} blocks.
  */
 final class Endpoints {
     private final long failureWaitNanos;
@@ -27,7 +27,7 @@ final class Endpoints {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile List<Endpoint> all = List.of();
 
-    /** One member's URL. */
+    /** One client URL of a member. */
     static final class Endpoint {
         private final URI url;
         private volatile InetSocketAddress address;
@@ -38,7 +38,7 @@ final class Endpoints {
             this.url = url;
         }
 
-        /** Its name is looked up here, which may block. */
+        /** Resolves the host name; may block. */
         private Endpoint resolved() {
             MemberUrl place = MemberUrl.of(url.toString());
             address = new InetSocketAddress(place.host(), place.port());
@@ -49,7 +49,7 @@ final class Endpoints {
             return address;
         }
 
-        /** Scheme, host and port. */
+        /** Returns the URL: scheme, host and port. */
         URI url() {
             return url;
         }
@@ -61,6 +61,8 @@ final class Endpoints {
     }
 
     /**
+     * Creates an empty list.
+     *
      * @param nanos a monotonic clock
      */
     Endpoints(Duration failureWait, LongSupplier nanos, Random order) {
@@ -69,12 +71,12 @@ final class Endpoints {
         this.order = order;
     }
 
-    /** Those that may be tried now, first the first. */
+    /** Returns the endpoints that have not failed recently, in the order to try them. */
     List<Endpoint> available() {
         return all.stream().filter(this::usable).toList();
     }
 
-    /** All, those that may be tried now first. */
+    /** Returns all endpoints, with those that failed recently last. */
     List<Endpoint> usableFirst() {
         List<Endpoint> sorted = new ArrayList<>(all);
         sorted.sort((a, b) -> Boolean.compare(usable(b), usable(a)));
@@ -89,22 +91,23 @@ final class Endpoints {
         return all.isEmpty();
     }
 
-    /** Whether a member speaks TLS. */
+    /** Returns whether any endpoint uses TLS. */
     boolean secure() {
         return all.stream().anyMatch(endpoint -> "https".equals(endpoint.url().getScheme()));
     }
 
-    /** Puts one aside. */
+    /** Marks an endpoint as unavailable for the failure wait time. */
     void failed(Endpoint endpoint) {
         endpoint.failedAtNanos = nanos.getAsLong();
         endpoint.failed = true;
     }
 
     /**
-     * Takes over who is there now; one that stays keeps its failure. Looks up names, and may block.
+     * Replaces the endpoints. An endpoint that remains keeps its failure state. Resolves host
+     * names, so it may block.
      *
-     * @param urls with host and port
-     * @return whether others are there than before
+     * @param urls URLs with a host and a port
+     * @return whether the set of endpoints changed
      */
     boolean update(List<URI> urls) {
         List<Endpoint> before = all;
@@ -129,7 +132,10 @@ final class Endpoints {
         return changed;
     }
 
-    /** Runs the task after each change of who is there, until {@link #forget}. */
+    /**
+     * Registers a task to run whenever the set of endpoints changes, until {@link #forget} is
+     * called.
+     */
     void onChange(Runnable task) {
         listeners.add(task);
     }

@@ -7,19 +7,22 @@ import org.pdtoolkit.net.port.EndToEndFields;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 
-/** Which header fields travel through a proxy, and who they came for. */
+/** Selects the headers that the proxy forwards, and maintains {@code X-Forwarded-For}. */
 final class Forwarded {
     static final String FOR = "X-Forwarded-For";
 
-    /** Written anew by the HTTP client. */
+    /** Request headers that the HTTP client sets itself. */
     private static final Set<String> REQUEST_ONLY = Set.of("content-length", "expect", "host");
 
-    /** Written anew by the port. */
+    /** Response headers that the client port sets itself. */
     private static final Set<String> ANSWER_ONLY = Set.of("content-length", "date");
 
     private Forwarded() {}
 
-    /** Fields of a request as they go onward, with the caller added to those it came for. */
+    /**
+     * Returns the request headers to forward, with the client's address appended to {@code
+     * X-Forwarded-For}.
+     */
     static List<HttpField> request(HttpCall call) {
         List<HttpField> fields = new ArrayList<>();
         String came = "";
@@ -34,7 +37,7 @@ final class Forwarded {
         return fields;
     }
 
-    /** Fields of an answer as they go back. */
+    /** Returns the response headers to send back to the client. */
     static List<HttpField> answer(List<HttpField> fields) {
         return EndToEndFields.of(fields, ANSWER_ONLY);
     }

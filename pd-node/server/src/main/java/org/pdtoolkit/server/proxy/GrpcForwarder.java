@@ -26,14 +26,13 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 
 /**
- * Passes every gRPC call on to a member, whatever its service: messages are bytes here.
+ * Forwards gRPC calls of any service to a member, treating the messages as opaque bytes.
  *
- * <p>Each connection of a client has its own connection to a member: so a client that does not read
- * holds up no other client, and the members' bound on calls of a connection counts for one client.
- * gRPC itself tries the next member as long as nothing of a call has been sent, and never after
- * that.
+ * <p>Each client connection gets its own upstream connection. A client that stops reading thus
+ * blocks no other client, and a member's limit on calls per connection applies to each client
+ * separately. gRPC tries the next member only as long as nothing of a call has been sent.
  *
- * <p>Thread: network loops; never blocks.
+ * <p>Thread: network event loops; never blocks.
  */
 final class GrpcForwarder extends HandlerRegistry {
     private static final Attributes.Key<Onward> ONWARD =
@@ -49,7 +48,10 @@ final class GrpcForwarder extends HandlerRegistry {
         this.settings = settings;
     }
 
-    /** Gives each connection of a client its way onward, and closes that with it. */
+    /**
+     * Returns a filter that gives each client connection an upstream channel and closes the two
+     * together.
+     */
     ServerTransportFilter connections() {
         return new ServerTransportFilter() {
             @Override
@@ -68,15 +70,15 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     /**
-     * The way from one connection of a client to the members, which are known or not when the
-     * client connects. Thread: any; guarded by this object.
+     * The upstream channel of one client connection. It is opened on first use, because the members
+     * may be unknown when the client connects. Thread-safe.
      */
     private final class Onward {
         private ManagedChannel channel;
         private boolean secure;
         private long lastTryNanos;
 
-        /** The channel that suits the members' URLs as they are now. */
+        /** Returns the channel, reopening it if the members have switched to or from TLS. */
         synchronized ManagedChannel channel() {
             boolean wanted = endpoints.secure();
             if (channel != null && secure != wanted) {
@@ -93,7 +95,10 @@ final class GrpcForwarder extends HandlerRegistry {
             return channel;
         }
 
-        /** gRPC's own pauses grow to two minutes, whether there are calls or not. */
+        /**
+         * Resets gRPC's reconnect backoff, which would grow to two minutes even while calls keep
+         * arriving.
+         */
         private void tryAgain() {
             long now = System.nanoTime();
             if (now - lastTryNanos >= settings.times().failureWait().toNanos()
@@ -110,7 +115,8 @@ final class GrpcForwarder extends HandlerRegistry {
         }
     }
 
-    // There is no other way to give one channel a resolver that is an object and not a name.
+    // Opens a channel. Only a deprecated method can give a single channel its own resolver
+    // instance.
     @SuppressWarnings("deprecation")
     private ManagedChannel open(boolean secure) {
         NettyChannelBuilder builder =
@@ -162,7 +168,8 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     /**
-     * Returns the schema of a request that the proxy parses, so that the port counts its values.
+     * Returns the schema of a request that the proxy parses, so that the client port can limit its
+     * number of values.
      */
     private Object parsedSchema(String method) {
         return switch (settings.readOnly() ? RpcTable.kind(method) : Kind.READ) {
@@ -206,7 +213,7 @@ final class GrpcForwarder extends HandlerRegistry {
         return new ServerCall.Listener<>() {};
     }
 
-    /** A call whose only message says whether it changes something. */
+    /** Defers the read-only check of a call until its only message has arrived. */
     private final class DecidedByMessage extends ServerCall.Listener<byte[]> {
         private final Kind kind;
         private final ServerCall<byte[], byte[]> call;

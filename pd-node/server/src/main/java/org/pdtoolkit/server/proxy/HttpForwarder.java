@@ -25,17 +25,17 @@ import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 
 /**
- * Sends an HTTP/1.1 request to the first member that can be reached, and its answer back unchanged.
+ * Forwards an HTTP/1.1 request to the first reachable member and returns the response unchanged.
  *
- * <p>Another member is tried when there was no connection, so that nothing was sent; after that
- * only for a request that changes nothing. A write is never sent twice.
+ * <p>If the connection fails, nothing has been sent and the next member is tried. After a later
+ * failure only reads are retried; a write is never sent twice.
  *
  * <p>Thread: any; never blocks.
  */
 final class HttpForwarder {
     private static final Logger LOG = LogManager.getLogger(HttpForwarder.class);
 
-    /** An answer that says it is no longer is taken whole, a longer one piece by piece. */
+    /** Responses with a Content-Length up to this size are buffered; all others are streamed. */
     private static final long WHOLE_BYTES_MAX = 1 << 20;
 
     private final Endpoints endpoints;
@@ -43,11 +43,13 @@ final class HttpForwarder {
     private final ScheduledExecutorService timer;
     private final MemberHttp members;
 
-    /** The body of a member's answer in one of its two forms. */
+    /** A response body, either buffered or streamed. */
     private record Body(byte[] whole, Optional<Flow.Publisher<List<ByteBuffer>>> stream) {}
 
     /**
-     * @param timer for the limits of reading and writing; its tasks are short
+     * Creates a forwarder.
+     *
+     * @param timer enforces the read and write timeouts; its tasks are short
      */
     HttpForwarder(
             Endpoints endpoints,
@@ -61,7 +63,9 @@ final class HttpForwarder {
     }
 
     /**
-     * @param repeatable whether the request may be sent again although it was sent
+     * Forwards a request.
+     *
+     * @param repeatable whether the request may be retried after it has been sent
      */
     CompletionStage<HttpReply> forward(HttpCall call, boolean repeatable) {
         List<Endpoint> candidates = endpoints.available();
@@ -88,7 +92,7 @@ final class HttpForwarder {
         try {
             exchange = send(call, endpoint);
         } catch (IllegalArgumentException unusable) {
-            LOG.debug("a request cannot be forwarded", unusable);
+            LOG.debug("cannot forward an invalid request", unusable);
             reply.complete(ProxyReplies.badRequest());
             return;
         }
@@ -104,7 +108,7 @@ final class HttpForwarder {
                         reply.completeExceptionally(cause);
                         return;
                     }
-                    LOG.warn("{} cannot be reached: {}", endpoint, Reasons.of(cause));
+                    LOG.warn("cannot reach member {}: {}", endpoint, Reasons.of(cause));
                     endpoints.failed(endpoint);
                     if (repeatable || nothingWasSent(cause)) {
                         attempt(call, repeatable, candidates, index + 1, reply);

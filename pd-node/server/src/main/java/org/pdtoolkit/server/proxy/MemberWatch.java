@@ -33,11 +33,11 @@ import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 
 /**
- * Finds out who the members are, again and again: over the peer URLs it knows, or over client URLs
- * when it was given some. The first that answers is believed; what it says of the others' peer URLs
- * is saved for the next start.
+ * Refreshes the member list periodically, through the known peer URLs or, if any are configured,
+ * through client URLs. The first successful response is used, and its peer URLs are saved for the
+ * next start.
  *
- * <p>Thread: its own, which keeps the process alive.
+ * <p>Thread: runs on its own non-daemon thread, which keeps the process alive.
  */
 final class MemberWatch implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(MemberWatch.class);
@@ -58,7 +58,9 @@ final class MemberWatch implements AutoCloseable {
     private record Urls(Set<String> peers, Set<String> clients) {}
 
     /**
-     * @param peerUrls asked first; may be empty if the settings name endpoints
+     * Creates an instance.
+     *
+     * @param peerUrls the URLs to query first; may be empty if the settings name endpoints
      */
     MemberWatch(
             ProxySettings settings,
@@ -79,7 +81,7 @@ final class MemberWatch implements AutoCloseable {
     }
 
     private void run() {
-        // Here, and not on the network loop of the first request.
+        // Create the HTTP client here rather than on the event loop of the first request.
         members.client();
         try {
             while (true) {
@@ -89,7 +91,7 @@ final class MemberWatch implements AutoCloseable {
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
         } catch (InterruptedException stopped) {
-            LOG.debug("no longer looking for members");
+            LOG.debug("stopped refreshing the member list");
         }
     }
 
@@ -103,14 +105,14 @@ final class MemberWatch implements AutoCloseable {
                     take(urls);
                     return;
                 }
-                problems.add(url + " knows no client URL yet");
+                problems.add(url + " lists no client URLs yet");
             } catch (IOException | IllegalArgumentException | StatusRuntimeException e) {
                 problems.add(url + ": " + Reasons.of(e));
             }
         }
         String problem = String.join("; ", problems);
         if (!problem.equals(lastProblem)) {
-            LOG.warn("nobody says who the members are: {}", problem);
+            LOG.warn("cannot fetch the member list: {}", problem);
             lastProblem = problem;
         }
     }
@@ -123,7 +125,7 @@ final class MemberWatch implements AutoCloseable {
                 MemberUrl.of(url);
                 usable.add(URI.create(url));
             } catch (IllegalArgumentException e) {
-                LOG.warn("a member advertises {}, which cannot be used", url);
+                LOG.warn("ignoring invalid client URL {} advertised by a member", url);
             }
         }
         if (endpoints.update(usable)) {
@@ -136,7 +138,7 @@ final class MemberWatch implements AutoCloseable {
             try {
                 file.write(peers);
             } catch (IOException e) {
-                LOG.error("{} cannot be written: {}", file, e.toString());
+                LOG.error("cannot write {}: {}", file, e.toString());
             }
         }
     }
@@ -154,10 +156,10 @@ final class MemberWatch implements AutoCloseable {
             throw new IOException(Reasons.of(e.getCause()), e);
         } catch (TimeoutException e) {
             exchange.cancel(true);
-            throw new IOException("no answer in time", e);
+            throw new IOException("timed out", e);
         }
         if (response.statusCode() != 200) {
-            throw new IOException("status " + response.statusCode());
+            throw new IOException("HTTP status " + response.statusCode());
         }
         return parse(response.body());
     }

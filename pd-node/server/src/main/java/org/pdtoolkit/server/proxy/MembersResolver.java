@@ -10,8 +10,8 @@ import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Gives gRPC the members to connect to, in the order of {@link Endpoints}. gRPC takes the first
- * that it reaches, keeps it while it is there, and looks for another one when it is gone.
+ * A gRPC name resolver that returns the members in the order of {@link Endpoints}. gRPC connects to
+ * the first reachable one and switches only when that connection fails.
  *
  * <p>Thread: any.
  */

@@ -17,11 +17,11 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
 
 /**
- * Everything a proxy answers over HTTP/1.1: its endpoints and its own figures; the rest goes to a
- * member.
+ * Handles the proxy's HTTP/1.1 requests. It serves its endpoint list and its metrics itself, and
+ * forwards everything else to a member.
  *
- * <p>A read-only proxy forwards GET, and POST to a path of the JSON gateway whose call changes
- * nothing.
+ * <p>A read-only proxy forwards only GET, HEAD, and POST requests for read-only calls of the JSON
+ * gateway.
  *
  * <p>Thread: any; never blocks.
  */
@@ -74,7 +74,7 @@ final class ProxyApi implements HttpHandler {
                 .collect(Collectors.joining(",", "{\"endpoints\":[", "]}\n"));
     }
 
-    /** Whether this is a call of the JSON gateway that changes nothing. */
+    /** Returns whether the request is a read-only call of the JSON gateway. */
     private static boolean reads(HttpCall call) {
         Optional<GatewayRoute> route = GatewayRoute.find(call.rawPath());
         return route.isPresent()

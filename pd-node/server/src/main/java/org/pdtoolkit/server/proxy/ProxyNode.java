@@ -19,14 +19,14 @@ import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
 /**
- * A node in proxy mode: a client port in front of the members of a cluster.
+ * A node in proxy mode: a client port that forwards requests to the members of a cluster.
  *
- * <p>Thread: {@link #start} and {@link #close} by the owner of the process.
+ * <p>Thread: the process's main code calls {@link #start} and {@link #close}.
  */
 public final class ProxyNode implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(ProxyNode.class);
 
-    /** What only the data directory of a member holds. */
+    /** A file that exists only in a member's data directory. */
     private static final String MEMBER_MARK = "FORMAT";
 
     private final ClientPort port;
@@ -47,9 +47,9 @@ public final class ProxyNode implements AutoCloseable {
     }
 
     /**
-     * Looks at a data directory.
+     * Returns what a data directory has been used for.
      *
-     * @throws PortException it has been used for both
+     * @throws PortException if it holds the data of both a member and a proxy
      */
     public static Usage usage(Path dataDir) {
         boolean member = Files.exists(dataDir.resolve(MEMBER_MARK));
@@ -67,10 +67,11 @@ public final class ProxyNode implements AutoCloseable {
     }
 
     /**
-     * Opens the port; requests are refused until a member has been found.
+     * Opens the client port. Requests fail until a member has been found.
      *
-     * @param initialPeerUrls asked for only on the first start and unless endpoints are named
-     * @throws PortException the port cannot be opened or the data directory cannot be used
+     * @param initialPeerUrls called only on the first start, and only if no endpoints are
+     *     configured
+     * @throws PortException if the port cannot be opened or the data directory cannot be used
      */
     public static ProxyNode start(ProxySettings settings, Supplier<List<String>> initialPeerUrls) {
         ClusterFile file = new ClusterFile(settings.dataDir());
@@ -88,7 +89,7 @@ public final class ProxyNode implements AutoCloseable {
         ProcessMetrics.register(metrics);
         metrics.gauge(
                 "pd_proxy_endpoints",
-                "Members that may be tried now.",
+                "Number of member endpoints that the proxy considers available.",
                 () -> endpoints.available().size());
         MemberHttp client = new MemberHttp(settings.times().dial(), settings.tls());
         HttpForwarder http = new HttpForwarder(endpoints, settings.times(), client, timer);
@@ -100,7 +101,7 @@ public final class ProxyNode implements AutoCloseable {
                         new ProxyApi(endpoints, http, metrics, timer, settings.readOnly()));
         PortLimits limits = PortLimits.defaults();
         MemberWatch members = new MemberWatch(settings, file, endpoints, client, peers);
-        // Finding the members takes about as long as opening the port.
+        // Fetch the members while the port opens; the two take about equally long.
         members.start();
         ClientPort port;
         try {
@@ -117,7 +118,7 @@ public final class ProxyNode implements AutoCloseable {
             throw e;
         }
         LOG.info(
-                "passing {} on to the members, listening on {}",
+                "proxying {} to the members, listening on {}",
                 settings.readOnly() ? "reads" : "requests",
                 port.addresses());
         return new ProxyNode(port, members, timer);

@@ -3,7 +3,7 @@ package org.pdtoolkit.server.proxy;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** The proxy's own answers. */
+/** The responses that the proxy generates itself. */
 final class ProxyReplies {
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -15,13 +15,17 @@ final class ProxyReplies {
     }
 
     /**
-     * @param tried members that did not answer
+     * Returns the error for a request to which no member responded.
+     *
+     * @param tried the number of members tried
      */
     static HttpReply noAnswer(int tried) {
         return message(ErrorCatalogue.PROXY_NO_ANSWER, tried);
     }
 
-    /** A request that is a write, on a read-only proxy: nothing but the status, as etcd. */
+    /**
+     * Returns the response to a write on a read-only proxy: a status without a body, as in etcd.
+     */
     static HttpReply readOnly() {
         return HttpReply.empty(ErrorCatalogue.PROXY_READ_ONLY.httpStatus());
     }

@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
- * What a proxy is started with.
+ * The settings of a proxy.
  *
- * @param listen where clients connect
- * @param portTls of the port
- * @param tls towards the members
- * @param dataDir data directory of the node
- * @param endpoints client URLs of members that are asked who is there; empty to ask peer URLs
- * @param readOnly whether what changes something is refused
- * @param times how long things may take
+ * @param listen the addresses on which clients connect
+ * @param portTls the TLS files of the client port
+ * @param tls the TLS files for connections to members
+ * @param dataDir the node's data directory
+ * @param endpoints client URLs from which to fetch the member list; empty to use peer URLs
+ * @param readOnly whether writes are rejected
+ * @param times the timeouts and intervals
  */
 public record ProxySettings(
         List<InetSocketAddress> listen,
@@ -32,16 +32,18 @@ public record ProxySettings(
     }
 
     /**
-     * @param failureWait a member that could not be reached is left alone so long
-     * @param refresh between two looks at who the members are
-     * @param dial to connect to a member
-     * @param write a member may stay without taking a byte of a request; HTTP/1.1 only
-     * @param read a member may stay silent while its answer is waited for; zero means for ever;
-     *     HTTP/1.1 only
+     * The proxy's timeouts and intervals.
+     *
+     * @param failureWait how long an unreachable member is skipped
+     * @param refresh the interval between refreshes of the member list
+     * @param dial the timeout for connecting to a member
+     * @param write how long a member may accept no bytes of a request; HTTP/1.1 only
+     * @param read how long a member may send no bytes of a response; zero for no limit; HTTP/1.1
+     *     only
      */
     public record Times(
             Duration failureWait, Duration refresh, Duration dial, Duration write, Duration read) {
-        /** etcd's defaults. */
+        /** Returns etcd's defaults. */
         public static Times defaults() {
             return new Times(
                     Duration.ofSeconds(5),

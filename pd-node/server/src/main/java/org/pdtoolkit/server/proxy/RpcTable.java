@@ -10,21 +10,22 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /**
- * Which calls of the client port change something; the one place that says so.
+ * Classifies the gRPC methods of the client port as reads or writes. This is the only such list.
  *
- * <p>A call that gives out what is then gone (ids, timestamps apart) or that keeps something alive
- * is a change. Asking for a token is not: without it nothing could be read while users are on.
+ * <p>Allocating IDs and keeping a lease alive count as writes; allocating timestamps does not.
+ * {@code Authenticate} counts as a read, because nothing could be read without it while
+ * authentication is enabled.
  */
 final class RpcTable {
     private RpcTable() {}
 
-    /** What a call does. */
+    /** Whether a method reads or writes, or how to decide that from its request. */
     enum Kind {
         READ,
         WRITE,
-        /** A transaction: a write if one of its operations is, whichever branch it is in. */
+        /** A transaction, which is a write if either branch contains a write. */
         TXN,
-        /** Alarms: a write unless they are only listed. */
+        /** An alarm request, which is a write unless it only lists alarms. */
         ALARM
     }
 
@@ -87,13 +88,13 @@ final class RpcTable {
                 .forEach(method -> KINDS.put(service + "/" + method, kind));
     }
 
-    /** Full names of all calls that the table knows. */
+    /** Returns the full names of all methods in the table. */
     static List<String> methods() {
         return KINDS.keySet().stream().sorted().toList();
     }
 
     /**
-     * What a call does; one that the table does not know counts as a write.
+     * Returns the kind of a method. Unknown methods count as writes.
      *
      * @param fullMethodName {@code service/method}
      */
@@ -101,7 +102,7 @@ final class RpcTable {
         return KINDS.getOrDefault(fullMethodName, Kind.WRITE);
     }
 
-    /** Whether a request of a {@link Kind} changes something; a broken one may. */
+    /** Returns whether a request is a write. An unparsable request counts as one. */
     static boolean writes(Kind kind, byte[] request) {
         try {
             return switch (kind) {

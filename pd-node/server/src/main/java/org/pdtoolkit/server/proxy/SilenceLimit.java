@@ -12,10 +12,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the body of an answer when a piece that was asked for does not come in time. What the client
- * has not taken yet is not asked for, so a slow client is not the member's fault.
+ * Fails a response body if a requested chunk does not arrive within the read timeout. The timer
+ * runs only while data is requested, so a slow client does not cause a timeout.
  *
- * <p>Thread: any; guarded by this object.
+ * <p>Thread-safe.
  */
 final class SilenceLimit<T> implements BodySubscriber<T> {
     private final BodySubscriber<T> body;
@@ -62,11 +62,11 @@ final class SilenceLimit<T> implements BodySubscriber<T> {
     private void silent(Flow.Subscription subscription) {
         if (stop()) {
             subscription.cancel();
-            body.onError(new HttpTimeoutException("the member is silent"));
+            body.onError(new HttpTimeoutException("timed out reading the member's response"));
         }
     }
 
-    /** Whether this call ended it. */
+    /** Stops the timer for good. Returns true for the first call only. */
     private synchronized boolean stop() {
         boolean first = !over;
         over = true;

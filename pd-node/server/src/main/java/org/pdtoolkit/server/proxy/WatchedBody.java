@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The body of a request onward, with an eye on whether the member takes it: the HTTP client asks
- * for the next piece when the connection has taken the one before.
+ * A request body that detects when the member stops reading it. This works because the HTTP client
+ * requests the next chunk only after the connection has accepted the previous one.
  *
  * <p>Thread: any.
  */
@@ -20,7 +20,7 @@ final class WatchedBody implements BodyPublisher {
 
     private final BodyPublisher body;
 
-    /** Pieces taken so far; {@link #FINISHED} once there are no more. */
+    /** The number of chunks sent so far, or {@link #FINISHED} after the last. */
     private final AtomicInteger taken = new AtomicInteger();
 
     WatchedBody(byte[] body) {
@@ -62,9 +62,9 @@ final class WatchedBody implements BodyPublisher {
     }
 
     /**
-     * Tells when no piece is taken for the limit although the body has begun to leave.
+     * Runs {@code late} if sending has begun and no chunk is accepted for {@code limit}.
      *
-     * @param late run at most once
+     * @param late runs at most once
      */
     void watch(ScheduledExecutorService timer, Duration limit, Runnable late) {
         look(timer, limit, late, 0);

@@ -1,9 +1,9 @@
 /**
- * Proxy mode: a node that is no member and passes every request on to one.
+ * Proxy mode: a node that is not a member and forwards every request to one.
  *
- * <p>Start with {@link org.pdtoolkit.server.proxy.ProxyNode}. It keeps no log; its data directory
- * holds the peer URLs it asks for the members after a restart, and nothing else. HTTP/1.1 requests
- * and gRPC calls go onward without being understood, but for one thing: a read-only proxy decides
- * by {@link org.pdtoolkit.server.proxy.RpcTable} which of them change something.
+ * <p>Start with {@link org.pdtoolkit.server.proxy.ProxyNode}. A proxy has no Raft log; its data
+ * directory holds only the peer URLs from which it fetches the member list after a restart.
+ * HTTP/1.1 requests and gRPC calls are forwarded without being parsed, except that a read-only
+ * proxy uses {@link org.pdtoolkit.server.proxy.RpcTable} to reject writes.
  */
 package org.pdtoolkit.server.proxy;

@@ -10,7 +10,10 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.start.discovery.Discovery;
 
-/** Chooses the source of the cluster that the configuration names; at most one is set. */
+/**
+ * Determines the cluster of a member with an empty data directory, using the method that the
+ * configuration selects: {@code --join}, a static list or discovery. At most one is configured.
+ */
 public final class ColdStarts implements ColdStart {
     private static final String EXISTING = "existing";
 
@@ -21,8 +24,10 @@ public final class ColdStarts implements ColdStart {
     private Optional<Origin> known = Optional.empty();
 
     /**
-     * @param tls of the client port
-     * @param peerTls dials peer ports; {@code null} for plain text
+     * Creates an instance.
+     *
+     * @param tls the TLS files of the client port
+     * @param peerTls connects to peer ports; {@code null} for plaintext
      */
     public ColdStarts(NodeConfig config, Optional<TlsFiles> tls, SSLSocketFactory peerTls) {
         this.config = config;
@@ -32,11 +37,11 @@ public final class ColdStarts implements ColdStart {
     }
 
     /**
-     * Finds the origin while the data dir has not been touched yet: a member that is refused leaves
-     * none behind, and may become a proxy.
+     * Resolves the cluster before the data directory is created. A rejected node thus leaves no
+     * data behind and can still become a proxy.
      *
-     * @throws org.pdtoolkit.server.start.discovery.ClusterFullException when this node comes too
-     *     late
+     * @throws org.pdtoolkit.server.start.discovery.ClusterFullException if discovery already has
+     *     all initial members
      * @throws NodeStartException as {@link #origin} does
      */
     public void lookAhead() {

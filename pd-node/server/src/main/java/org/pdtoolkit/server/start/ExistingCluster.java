@@ -19,17 +19,18 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeStartException;
 
 /**
- * Joins a cluster that has been told of this member: asks the peer ports of the others for the list
- * of members and finds itself there. Source: etcd's {@code server/etcdserver/bootstrap.go}.
+ * Joins a cluster to which this member has already been added. Fetches the member list from the
+ * other members' peer ports and finds this member in it. Source: etcd's {@code
+ * server/etcdserver/bootstrap.go}.
  */
 final class ExistingCluster {
     private static final Logger LOG = LogManager.getLogger(ExistingCluster.class);
     private static final int TIMEOUT_MILLIS = 3_000;
 
-    /** For members that do not answer, as on a machine that is very busy. */
+    /** How long to retry if no member responds, for example on an overloaded machine. */
     private static final int UNREACHED_SECONDS = 30;
 
-    /** For members that have not heard yet who was added. */
+    /** How long to retry if the members have not yet applied the addition of this member. */
     private static final int BEHIND_SECONDS = 5;
 
     private static final int PAUSE_MILLIS = 200;
@@ -43,11 +44,11 @@ final class ExistingCluster {
     }
 
     /**
-     * Joins a cluster that has just added this member and may need it for its quorum: giving up at
-     * the first silence would leave it without one.
+     * Like {@link #join}, but retries. The cluster has just added this member and may need it for a
+     * quorum, so giving up at the first failure could leave the cluster unavailable.
      *
-     * @param cluster as at {@link #join}
-     * @throws NodeStartException as {@link #join}, after a while
+     * @param cluster peer URLs by member name, including this member
+     * @throws NodeStartException as {@link #join} does, once the retries have timed out
      */
     ColdStart.Joining joinPatiently(Map<String, List<String>> cluster) throws InterruptedException {
         long start = System.nanoTime();
@@ -60,16 +61,18 @@ final class ExistingCluster {
                 if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(patience)) {
                     throw e;
                 }
-                LOG.debug("cannot join yet: {}", e.getMessage());
+                LOG.debug("cannot join yet, retrying: {}", e.getMessage());
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
     }
 
     /**
-     * @param cluster name to peer URLs, with this member
-     * @throws NodeStartException when the list and the cluster do not fit; with an IOException as
-     *     its cause when no member answers
+     * Fetches the member list and validates it against {@code cluster}.
+     *
+     * @param cluster peer URLs by member name, including this member
+     * @throws NodeStartException if the lists do not match, or, with an IOException as its cause,
+     *     if no member responds
      */
     ColdStart.Joining join(Map<String, List<String>> cluster) {
         List<String> failures = new ArrayList<>();
@@ -87,7 +90,7 @@ final class ExistingCluster {
                     failures.add(url + ": " + e.getMessage());
                     failure = e;
                 } catch (NodeStartException e) {
-                    // A member may lag behind; another one may know of this one already.
+                    // This peer may be lagging; another may already know about the new member.
                     mismatch = e;
                 }
             }
@@ -99,8 +102,8 @@ final class ExistingCluster {
                 "cannot fetch cluster info from peer urls: could not retrieve cluster information"
                         + " from the given URLs ("
                         + String.join("; ", failures)
-                        + "). They must be peer URLs (port 2380 by default) of members that run; to"
-                        + " join by client URLs (port 2379) there is --join",
+                        + "). They must be peer URLs (port 2380 by default) of running members;"
+                        + " to join through client URLs (port 2379), use --join",
                 failure);
     }
 
@@ -141,18 +144,18 @@ final class ExistingCluster {
                             + ") has already been bootstrapped: the cluster knows it, but the data"
                             + " dir "
                             + config.dataDir()
-                            + " is empty. A member that lost its data must be removed and added"
-                            + " again; it may not vote with an empty memory");
+                            + " is empty. A member that lost its data cannot vote safely:"
+                            + " remove it from the cluster and add it again");
         }
         members.forEach(member -> requireOwnUrls(config, member.name(), member.clientUrls()));
         return new ColdStart.Joining(listing.clusterId(), self, members);
     }
 
     /**
-     * PD's clients and its health page tell members apart by their client URLs. Those of an etcd
-     * may share one in front of a balancer.
+     * Checks that this node's client URLs are unique, because PD's clients and its health endpoint
+     * identify members by them. In etcd-only mode, members may share the URL of a load balancer.
      *
-     * @throws NodeStartException this node advertises a client URL that a member has
+     * @throws NodeStartException if this node advertises one of the other member's client URLs
      */
     static void requireOwnUrls(NodeConfig config, String member, List<String> clientUrls) {
         if (config.etcdOnly()) {
@@ -169,7 +172,7 @@ final class ExistingCluster {
                             + member
                             + " ("
                             + String.join(",", clientUrls)
-                            + "): give this member one of its own");
+                            + "): each member needs its own client URLs");
         }
     }
 
@@ -190,7 +193,7 @@ final class ExistingCluster {
                         + ") in --initial-cluster");
     }
 
-    /** The client URLs of the cluster, if that is a peer port. */
+    /** Returns the cluster's client URLs if {@code url} is a peer port, or else empty. */
     Optional<List<String>> clientUrlsBehind(URI url) {
         try {
             return Optional.of(

@@ -30,18 +30,21 @@ import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 
 /**
- * PD's {@code --join}: adds this member through the client port of a running cluster, then joins.
+ * Implements PD's {@code --join}: adds this member through the client port of a running cluster,
+ * then joins it.
  *
- * <p>What was agreed on is kept in the file {@code join} of the data dir, so that a member which
- * failed between being added and its first entry does not add itself twice. Source: PD's
- * PrepareJoinCluster.
+ * <p>The resulting member list is saved in the file {@code join} in the data directory. A member
+ * that crashes after being added, but before writing its first log entry, thus does not add itself
+ * twice. Source: {@code PrepareJoinCluster} in PD.
  */
 final class JoinByClientUrl implements ColdStart {
     private static final Logger LOG = LogManager.getLogger(JoinByClientUrl.class);
     private static final String FILE = "join";
     private static final int CALL_SECONDS = 10;
 
-    /** A cluster is careful for five seconds after its last change. */
+    /**
+     * How long to retry. A cluster rejects new members for five seconds after a membership change.
+     */
     private static final int PATIENCE_SECONDS = 30;
 
     private static final int PAUSE_MILLIS = 500;
@@ -64,27 +67,30 @@ final class JoinByClientUrl implements ColdStart {
             throw new NodeStartException(
                     "join self is forbidden: --join "
                             + String.join(",", urls)
-                            + " is this member's own client URL; name the client URLs of the"
+                            + " is this member's own client URL; use the client URLs of the"
                             + " cluster to join");
         }
         Path file = config.dataDir().resolve(FILE);
         try {
             if (Files.exists(file)) {
-                LOG.info("this member was added before: file={}", file);
+                LOG.info("this member was already added, resuming the join: file={}", file);
                 return existing.joinPatiently(read(Files.readString(file).strip()));
             }
             Map<String, List<String>> cluster = added(urls);
             Files.writeString(file, text(cluster) + "\n", StandardCharsets.UTF_8);
             return existing.joinPatiently(cluster);
         } catch (IOException e) {
-            throw new NodeStartException("cannot keep what was joined in " + file + ": " + e, e);
+            throw new NodeStartException(
+                    "cannot read or write the join file " + file + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NodeStartException("interrupted while joining", e);
+            throw new NodeStartException("interrupted while joining the cluster", e);
         }
     }
 
-    /** Adds this member; again while the cluster is too young, busy or without a leader. */
+    /**
+     * Adds this member. Retries while the cluster has only just started, is busy or has no leader.
+     */
     private Map<String, List<String>> added(List<String> urls) throws InterruptedException {
         Deadline patience = Deadline.after(PATIENCE_SECONDS, TimeUnit.SECONDS);
         try (MemberChannels channels = new MemberChannels(tls)) {
@@ -95,7 +101,7 @@ final class JoinByClientUrl implements ColdStart {
                     if (!willPass(e.getStatus()) || patience.isExpired()) {
                         throw refused(urls, e);
                     }
-                    LOG.info("not yet: {}", reason(e.getStatus()));
+                    LOG.info("cannot add this member yet, retrying: {}", reason(e.getStatus()));
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
@@ -103,13 +109,15 @@ final class JoinByClientUrl implements ColdStart {
     }
 
     private Map<String, List<String>> addedNow(MemberChannels channels, List<String> urls) {
-        // A cluster that has this member for its quorum already can list its members only so.
+        // Try a serializable read first: the cluster may already need this member for its quorum.
         List<Member> members = list(channels, urls, false);
         if (members.stream().noneMatch(this::isOwnPlace)) {
             members = list(channels, urls, true);
         }
         if (members.stream().anyMatch(this::isOwnPlace)) {
-            LOG.info("this member was added before, under its peer URLs");
+            LOG.info(
+                    "the cluster already has an unstarted member with these peer URLs;"
+                            + " joining as that member");
             return cluster(members);
         }
         members.forEach(this::requireRoomBeside);
@@ -119,8 +127,9 @@ final class JoinByClientUrl implements ColdStart {
     }
 
     /**
-     * Whether that member was added and has never started: this one, if its answer got lost or it
-     * ended before it could keep it, or somebody added it by hand.
+     * Returns whether the member has this node's peer URLs and has never started. That happens if
+     * the response to the add was lost, if this node exited before saving it, or if the member was
+     * added manually.
      */
     private boolean isOwnPlace(Member member) {
         return member.getName().isEmpty()
@@ -184,7 +193,7 @@ final class JoinByClientUrl implements ColdStart {
         return call(channels, urls, stub -> stub.memberList(request)).getMembersList();
     }
 
-    /** Asks one member after the other. */
+    /** Tries each URL in order and returns the first successful response. */
     private static <T> T call(
             MemberChannels channels,
             List<String> urls,
@@ -202,7 +211,10 @@ final class JoinByClientUrl implements ColdStart {
         throw failure;
     }
 
-    /** A member that answers, or is only slow, is worth another try; a wrong address is not. */
+    /**
+     * Returns whether to retry: yes for a timeout or a temporary cluster error, no for a wrong
+     * address.
+     */
     private static boolean willPass(Status status) {
         return status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 || (status.getCode() == Status.Code.UNAVAILABLE
@@ -235,7 +247,7 @@ final class JoinByClientUrl implements ColdStart {
                         + String.join(",", clients.get());
             }
         }
-        return ". --join takes client URLs (port 2379 by default) of a cluster that runs";
+        return ". --join takes the client URLs (port 2379 by default) of a running cluster";
     }
 
     private static String text(Map<String, List<String>> cluster) {
@@ -249,7 +261,9 @@ final class JoinByClientUrl implements ColdStart {
         for (String pair : text.split(",")) {
             int at = pair.indexOf('=');
             if (at < 0) {
-                throw new NodeStartException("the data dir's file join cannot be read: " + text);
+                throw new NodeStartException(
+                        "invalid 'join' file in the data directory, expected name=url pairs: "
+                                + text);
             }
             cluster.computeIfAbsent(pair.substring(0, at), name -> new ArrayList<>())
                     .add(pair.substring(at + 1));

@@ -1,5 +1,7 @@
 /**
- * Where a node without data takes its cluster from: the static list, a cluster to join, discovery.
- * Start reading at {@link org.pdtoolkit.server.start.ColdStarts}.
+ * Determines which cluster a node with an empty data directory bootstraps or joins: from a static
+ * list, with {@code --join}, or by discovery.
+ *
+ * <p>Start with {@link org.pdtoolkit.server.start.ColdStarts}.
  */
 package org.pdtoolkit.server.start;

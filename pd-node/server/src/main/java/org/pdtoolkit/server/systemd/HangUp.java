@@ -3,15 +3,15 @@ package org.pdtoolkit.server.systemd;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 
-/** The signal SIGHUP. */
+/** Installs a SIGHUP handler. */
 final class HangUp {
     private HangUp() {}
 
     /**
-     * Has an action run at each SIGHUP, which otherwise ends the process. The JDK's class for that
-     * is none that a compiler lets one name without a warning.
+     * Runs an action on each SIGHUP, which would otherwise terminate the process. Uses reflection,
+     * because naming {@code sun.misc.Signal} causes a compiler warning that cannot be suppressed.
      *
-     * @throws ReflectiveOperationException this JVM has no such class
+     * @throws ReflectiveOperationException if this JVM lacks that class
      */
     static void handle(Runnable action) throws ReflectiveOperationException {
         Class<?> signal = Class.forName("sun.misc.Signal");

@@ -10,19 +10,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The socket at which systemd listens for its services (sd_notify(3)): a datagram holds lines of
- * {@code NAME=VALUE}.
+ * Sends notifications to systemd's socket, as in sd_notify(3). A datagram holds {@code NAME=VALUE}
+ * lines.
  *
- * <p>The JDK has no such sockets; Netty's native library has. Where that does not load, because no
- * file may be executed in the temporary folder, say, systemd's own command speaks for this process.
+ * <p>The JDK has no Unix datagram sockets, so Netty's native library is used. If that does not
+ * load, for example because the temporary directory is mounted noexec, the {@code systemd-notify}
+ * command is run instead.
  *
- * <p>Thread: any, one at a time.
+ * <p>Not thread-safe.
  */
 final class NotifySocket {
     private static final int TRIES_MAX = 100;
     private static final long PAUSE_MILLIS = 10;
 
-    /** It waits until systemd has read what it said. */
+    /** The timeout for {@code systemd-notify}, which waits until systemd has read the message. */
     private static final long COMMAND_SECONDS_MAX = 10;
 
     private final String name;
@@ -30,7 +31,9 @@ final class NotifySocket {
     private final boolean direct;
 
     /**
-     * @param address a path, or a name behind {@code @} that stands in no file system
+     * Creates a sender.
+     *
+     * @param address a path, or {@code @} followed by a name in the abstract namespace
      */
     NotifySocket(String address) {
         this(address, Epoll.isAvailable());
@@ -44,9 +47,9 @@ final class NotifySocket {
     }
 
     /**
-     * Sends these lines as one message.
+     * Sends the lines as one message.
      *
-     * @throws IOException when no process listens, or does not read
+     * @throws IOException if no process is listening or reading
      */
     void send(String... lines) throws IOException {
         if (direct) {
@@ -60,11 +63,12 @@ final class NotifySocket {
         ByteBuffer buffer = ByteBuffer.allocateDirect(message.length).put(message);
         Socket socket = Socket.newSocketDomainDgram();
         try {
-            // It answers 0 while the queue is full.
+            // The send returns 0 while the socket's queue is full.
             int tries = 0;
             while (socket.sendToDomainSocket(buffer, 0, message.length, address) == 0) {
                 if (++tries == TRIES_MAX) {
-                    throw new IOException("systemd does not read what it is told");
+                    throw new IOException(
+                            "timed out: systemd is not reading its notification socket");
                 }
                 pause();
             }
@@ -85,14 +89,14 @@ final class NotifySocket {
         try {
             if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException("systemd-notify does not end");
+                throw new IOException("systemd-notify timed out");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
         if (process.exitValue() != 0) {
-            throw new IOException("systemd-notify failed with " + process.exitValue());
+            throw new IOException("systemd-notify exited with status " + process.exitValue());
         }
     }
 

@@ -9,22 +9,25 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Tells systemd that the node has started, what it is about and that it lives. Says nothing where
- * something else has started the process.
+ * Sends READY, STATUS and WATCHDOG notifications to systemd. Does nothing if systemd did not start
+ * the process.
  *
- * <p>Thread: any; the node is looked at on a thread of its own.
+ * <p>Thread: any; a dedicated thread polls the node's state.
  */
 public final class ServiceManager {
     private static final Logger LOG = LogManager.getLogger(ServiceManager.class);
     private static final long LOOK_MILLIS = 1_000;
     private static final int BEATS_PER_TIMEOUT = 4;
 
-    /** What is told of a node. */
+    /** The node whose state is reported. */
     public interface Service {
-        /** What it is about, in a few words. */
+        /** Returns a short description of the node's state, for STATUS. */
         String state();
 
-        /** Whether it has got on with its work within that time; if not, it is to be killed. */
+        /**
+         * Returns whether the node has made progress within this time. If not, no WATCHDOG is sent
+         * and systemd kills it.
+         */
         boolean alive(long withinMillis);
     }
 
@@ -42,7 +45,10 @@ public final class ServiceManager {
     }
 
     /**
-     * @param environment of this process, in which systemd leaves word
+     * Creates an instance.
+     *
+     * @param environment the process environment, in which systemd passes its socket and watchdog
+     *     timeout
      */
     public static ServiceManager of(Map<String, String> environment) {
         String address = environment.getOrDefault("NOTIFY_SOCKET", "");
@@ -52,7 +58,7 @@ public final class ServiceManager {
         return new ServiceManager(new NotifySocket(address), timeoutMillis(environment));
     }
 
-    /** The time after which systemd kills a service that is silent; 0 for never. */
+    /** Returns the watchdog timeout, or 0 if the watchdog is disabled. */
     private static long timeoutMillis(Map<String, String> environment) {
         String process = Long.toString(ProcessHandle.current().pid());
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
@@ -63,15 +69,18 @@ public final class ServiceManager {
     }
 
     /**
-     * The node has done all that it can do alone, and waits for others. To systemd it has started:
-     * a script that starts the members one after the other would otherwise never come to the next.
-     * systemd starts its watchdog at READY, so it is fed from here on.
+     * Sends READY for a node that is waiting for other members. Otherwise a script that starts the
+     * members one by one would never reach the second. systemd starts its watchdog at READY, so
+     * WATCHDOG is sent from now on.
      */
     public void waiting(String state) {
         started(state);
     }
 
-    /** Sends READY, and from now on the service's state and, while it is alive, WATCHDOG. */
+    /**
+     * Sends READY and starts polling the service: STATUS is sent on each change, and WATCHDOG while
+     * the service is alive.
+     */
     public synchronized void started(Service started) {
         if (socket == null) {
             return;
@@ -86,7 +95,10 @@ public final class ServiceManager {
         }
     }
 
-    /** The same of a node that does nothing by itself, and so is never stuck. */
+    /**
+     * Like {@link #started(Service)}, for a node with a fixed state that is always considered
+     * alive.
+     */
     public void started(String state) {
         started(
                 new Service() {
@@ -102,7 +114,7 @@ public final class ServiceManager {
                 });
     }
 
-    /** Runs {@code reload} whenever systemd asks for it, by SIGHUP. */
+    /** Runs {@code reload} whenever systemd requests a reload with SIGHUP. */
     public void onReload(Runnable reload) {
         if (socket == null) {
             return;
@@ -110,7 +122,10 @@ public final class ServiceManager {
         try {
             HangUp.handle(() -> reload(reload));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("SIGHUP will end this process instead of reloading: cause={}", e.toString());
+            LOG.warn(
+                    "cannot install the SIGHUP handler, so a reload will terminate this"
+                            + " process: cause={}",
+                    e.toString());
         }
     }
 
@@ -124,7 +139,7 @@ public final class ServiceManager {
         }
     }
 
-    /** The node is on its way down. */
+    /** Notifies systemd that the node is shutting down. */
     public void stopping() {
         stopping = true;
         send("STOPPING=1", "STATUS=stops");
@@ -141,7 +156,9 @@ public final class ServiceManager {
                 if (service.alive(timeoutMillis / 2)) {
                     send("WATCHDOG=1");
                 } else {
-                    LOG.error("the node is stuck: systemd will end it if that lasts");
+                    LOG.error(
+                            "the node is stuck: systemd's watchdog will kill it unless"
+                                    + " it recovers");
                 }
             }
             try {
@@ -161,7 +178,7 @@ public final class ServiceManager {
         }
         if (!state.equals(told)) {
             told = state;
-            // Names in it come from other members.
+            // The state may contain names chosen by other members, so remove control characters.
             lines.add("STATUS=" + state.replaceAll("\\p{Cntrl}", "?"));
         }
         if (!lines.isEmpty() && !stopping) {
@@ -178,7 +195,7 @@ public final class ServiceManager {
             mute = false;
         } catch (IOException e) {
             if (!mute) {
-                LOG.warn("systemd cannot be told how this node is: cause={}", e.toString());
+                LOG.warn("cannot notify systemd: cause={}", e.toString());
             }
             mute = true;
         }

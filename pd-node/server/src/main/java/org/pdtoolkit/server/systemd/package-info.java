@@ -1,5 +1,5 @@
 /**
- * What a node tells systemd, and hears from it, when that has started it.
+ * systemd integration: readiness, status and watchdog notifications, and reload on SIGHUP.
  *
  * <p>Start with {@link org.pdtoolkit.server.systemd.ServiceManager}.
  */

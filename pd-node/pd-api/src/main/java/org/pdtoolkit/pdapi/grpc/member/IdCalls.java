@@ -11,7 +11,9 @@ import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.AllocIDResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Ids of stores, regions and peers. Thread: any; never blocks. */
+/**
+ * Handles {@code AllocID}, which allocates store, region and peer IDs. Thread: any; never blocks.
+ */
 public final class IdCalls implements PdCalls {
     private final PdIds ids;
 
@@ -26,7 +28,7 @@ public final class IdCalls implements PdCalls {
 
     private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request) {
         if (request.getCount() < 0) {
-            // Above 2^31 - 1: two thousand million ids in one call are a mistake, not a wish.
+            // The unsigned count exceeds 2^31 - 1, which can only be a client bug.
             throw HeaderError.of(ErrorCatalogue.ID_EXHAUSTED);
         }
         int count = Math.max(request.getCount(), 1);

@@ -16,7 +16,10 @@ import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.ServiceMode;
 
-/** By which clients find the members and the leader. Thread: any; never blocks. */
+/**
+ * Handles the calls by which clients discover the members and the leader. Thread: any; never
+ * blocks.
+ */
 public final class MemberCalls implements PdCalls {
     private static final org.pdtoolkit.wire.pdpb.Member NOBODY =
             org.pdtoolkit.wire.pdpb.Member.getDefaultInstance();
@@ -25,7 +28,7 @@ public final class MemberCalls implements PdCalls {
     private final PdDatacentres datacentres;
     private final LeaderChange change;
 
-    /** Who was seen to serve each datacentre last. */
+    /** The last known allocator of each datacentre. */
     private final Map<String, Member> servedBy = new ConcurrentHashMap<>();
 
     public MemberCalls(PdLeadership leadership, PdDatacentres datacentres, LeaderChange change) {
@@ -46,7 +49,7 @@ public final class MemberCalls implements PdCalls {
     private GetMembersResponse members() {
         GetMembersResponse.Builder response = GetMembersResponse.newBuilder();
         leadership.members().forEach(member -> response.addMembers(message(member)));
-        // In its first moments a leader has not told its client URLs: clients would give up on it.
+        // Omit a leader that has not published its client URLs yet; clients would give up on it.
         leadership
                 .leader()
                 .filter(leader -> !leader.clientUrls().isEmpty())
@@ -61,9 +64,9 @@ public final class MemberCalls implements PdCalls {
     }
 
     /**
-     * While an allocator moves, clients are told who had it: that one refuses, and they ask again.
-     * PD's Go client ends its whole process when a datacentre that it uses has no member (client-go
-     * 2.0.7).
+     * Returns the allocator of a datacentre. During a transfer this is the previous one, which
+     * rejects requests so that clients retry. An empty member is avoided because PD's Go client
+     * exits its process when a datacentre that it uses has no allocator (client-go 2.0.7).
      */
     private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {
         now.ifPresent(leader -> servedBy.put(datacentre, leader));

@@ -13,7 +13,7 @@ import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
 
-/** The audit log. PD has no such page. */
+/** Serves the audit log. PD does not have this endpoint. */
 public final class AuditEndpoints implements HttpEndpoints {
     private static final String PATH = PdApi.V1 + "/audit";
     private static final int USUAL = 20;
@@ -33,7 +33,7 @@ public final class AuditEndpoints implements HttpEndpoints {
         long before = number(call, "before", Long.MAX_VALUE);
         long limit = number(call, "limit", USUAL);
         if (before < 1 || limit < 1) {
-            return V2Api.done(Replies.message(400, "limit and before are whole numbers from 1 on"));
+            return V2Api.done(Replies.message(400, "limit and before must be positive integers"));
         }
         return log.read(before, (int) Math.min(limit, AuditLog.KEPT_MAX))
                 .thenApply(records -> Replies.tree(200, records))

@@ -34,18 +34,19 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Audits requests and limits them, and lets operators set how. All answers are plain text.
+ * Applies auditing and rate limits to all HTTP routes, and serves the endpoints that configure
+ * them. Responses to configuration changes are plain text.
  *
- * <p>Source: {@code server/api/service_middleware.go} of PD.
+ * <p>Source: {@code server/api/service_middleware.go} in PD.
  */
 public final class GuardEndpoints implements HttpEndpoints {
     private static final String ROOT = "/service-middleware/config";
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
-    /** Requests whose limits could lock operators out. */
+    /** Labels that cannot be limited, because a limit could prevent its own removal. */
     private static final Set<String> FREE = Set.of("SetRateLimitConfig", "SetGRPCRateLimitConfig");
 
-    /** Requests per second, or concurrent requests; 0 removes the limit. */
+    /** The valid range of {@code qps} and {@code concurrency}; 0 removes the limit. */
     private static final ValueRange LIMIT = ValueRange.number("0", "1e12");
 
     private static final long FIRST_NANOS = 500_000;
@@ -59,7 +60,9 @@ public final class GuardEndpoints implements HttpEndpoints {
             new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "service", "method");
 
     /**
-     * @param isCall whether PD has a gRPC call of that name
+     * Creates the endpoints.
+     *
+     * @param isCall returns whether PD has a gRPC method of that name
      */
     public GuardEndpoints(
             PdCluster cluster,
@@ -68,7 +71,7 @@ public final class GuardEndpoints implements HttpEndpoints {
             Predicate<String> isCall,
             MetricRegistry metrics) {
         metrics.histograms(
-                "pd_service_audit_handling_seconds", "Time of HTTP requests to PD's API.", times);
+                "pd_service_audit_handling_seconds", "Time to handle PD HTTP API requests.", times);
         this.cluster = cluster;
         this.guard = guard;
         this.audit = audit;
@@ -95,7 +98,7 @@ public final class GuardEndpoints implements HttpEndpoints {
         if (route == null) {
             return page.get();
         }
-        // The switch itself is always audited, so that the log shows both ends of a gap.
+        // Always audit the audit switch itself, so that the log shows both ends of a gap.
         Supplier<CompletionStage<HttpReply>> audited =
                 guard.settings().audit() || path.endsWith(ROOT)
                         ? () -> audit.around(router, call, route, page)
@@ -214,7 +217,10 @@ public final class GuardEndpoints implements HttpEndpoints {
         return set(Section.HTTP, name, body, "Rate limiter");
     }
 
-    /** Empty for none. In PD the settings of all schedulers are one route. */
+    /**
+     * Returns the service label of a route, or the empty string. PD has one route for all scheduler
+     * configurations.
+     */
     private static String nameOf(String method, String path) {
         if (path.equals(PdApi.V1 + "/scheduler-config")) {
             return method.equals("GET") ? "GetSchedulerConfig" : "HandleSchedulerConfig";
@@ -233,7 +239,7 @@ public final class GuardEndpoints implements HttpEndpoints {
                 : refused("There is no label matched.");
     }
 
-    /** Only what is given changes. */
+    /** Updates the limit of a label. Only the values present in the body change. */
     private CompletionStage<HttpReply> set(
             Section section, String name, Map<String, Object> body, String subject) {
         try {

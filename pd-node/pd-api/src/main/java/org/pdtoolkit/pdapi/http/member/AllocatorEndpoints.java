@@ -16,7 +16,10 @@ import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Moves the allocators of datacentres. Source: PD 6.5, {@code server/api/tso.go}. */
+/**
+ * Transfers the local TSO allocator of a datacentre to another member. Source: {@code
+ * server/api/tso.go} in PD 6.5.
+ */
 public final class AllocatorEndpoints implements HttpEndpoints {
     private final PdDatacentres datacentres;
 
@@ -31,7 +34,7 @@ public final class AllocatorEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
         if (!datacentres.localTimestamps()) {
-            // The words of versions of PD that no longer have local timestamps.
+            // This is the response of PD versions that have dropped local TSO.
             return done(Replies.message(200, "The transfer command is deprecated."));
         }
         String name = Query.first(call, "dcLocation");
@@ -59,7 +62,7 @@ public final class AllocatorEndpoints implements HttpEndpoints {
                             500, "dc-location " + name + " haven't been discovered yet");
                 }
                 default -> {
-                    // As everywhere.
+                    // Other errors get the generic response below.
                 }
             }
         }

@@ -30,7 +30,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** Members, the leader, and the health of all. */
+/** Serves the member, leader and health endpoints. */
 public final class MemberEndpoints implements HttpEndpoints {
     private static final MemberDetails NO_DETAILS = new MemberDetails(0, "", "", "");
 
@@ -41,8 +41,10 @@ public final class MemberEndpoints implements HttpEndpoints {
     private final MemberClient client;
 
     /**
+     * Creates the endpoints.
+     *
      * @param changes removes members
-     * @param client asks them whether they are healthy
+     * @param client pings members for the health endpoint
      */
     public MemberEndpoints(
             PdLeadership leadership,
@@ -195,7 +197,10 @@ public final class MemberEndpoints implements HttpEndpoints {
                 Replies.refusal(ErrorCatalogue.BAD_MEMBER_ID, text, why));
     }
 
-    /** First the priority, as in PD: a leader that removes itself can do no more. */
+    /**
+     * Removes a member. Its leader priority is deleted first, as in PD, because a leader that has
+     * removed itself can no longer write.
+     */
     private CompletionStage<HttpReply> remove(long id, String shown) {
         return leadership
                 .deleteLeaderPriority(id)
@@ -238,7 +243,7 @@ public final class MemberEndpoints implements HttpEndpoints {
                                         }));
     }
 
-    /** Whether a member answers at one of its URLs, which are asked one after the other. */
+    /** Pings the client URLs of a member in order, and returns whether any responds. */
     private CompletableFuture<Boolean> answers(Member member) {
         CompletableFuture<Boolean> answer = CompletableFuture.completedFuture(false);
         for (String url : member.clientUrls()) {
@@ -266,7 +271,10 @@ public final class MemberEndpoints implements HttpEndpoints {
         json.writeEndObject();
     }
 
-    /** Which member serves the timestamps of each datacentre; nothing where there are none. */
+    /**
+     * Writes the local TSO allocator of each datacentre. The field is omitted if there are no
+     * datacentres.
+     */
     private void allocators(JsonGenerator json) throws IOException {
         Map<String, Optional<Member>> leaders = datacentres.allocators();
         if (!leaders.isEmpty()) {

@@ -16,8 +16,8 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Reads {@code {"leader-priority": number}}. A fraction is cut off, other keys are ignored, as in
- * PD.
+ * Parses {@code {"leader-priority": number}}. As in PD, a fraction is truncated and other keys are
+ * ignored.
  */
 final class PriorityBody {
     private static final int DEPTH_MAX = 64;
@@ -30,8 +30,10 @@ final class PriorityBody {
     private PriorityBody() {}
 
     /**
-     * @param priority absent when the body does not name it
-     * @param refusal what to answer when the body cannot be used
+     * The result of parsing.
+     *
+     * @param priority empty if the body has no priority
+     * @param refusal the error response, if the body is invalid
      */
     record Result(OptionalInt priority, Optional<HttpReply> refusal) {}
 
@@ -85,9 +87,10 @@ final class PriorityBody {
     }
 
     /**
-     * The form of a body that cannot be decoded.
+     * Returns PD's error response for a body that is not valid JSON.
      *
-     * @param offset bytes up to and with the offending one; negative when the body ended early
+     * @param offset the number of bytes up to and including the invalid one; negative if the body
+     *     is truncated
      */
     private static HttpReply decoderProblem(String text, long offset) {
         return HttpReply.of(

@@ -16,15 +16,15 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 
 /**
- * Whether this member lives and whether it could lead, for those who start and stop members one
- * after the other. Thread: any; never blocks.
+ * Serves the liveness and readiness probes that rolling restarts use. A member is ready when it
+ * could take over as leader.
  *
- * <p>Source: {@code server/apiv2/handlers/ready.go} of PD.
+ * <p>Thread: any; never blocks. Source: {@code server/apiv2/handlers/ready.go} in PD.
  */
 public final class ReadyEndpoints implements HttpEndpoints {
     private static final String PROMOTION = "leader-promotion";
 
-    /** By name, the order in which they are listed. */
+    /** Sorted by name, which is their order in the response. */
     private static final List<Probe> CHECKS =
             List.of(
                     new Probe("etcd-data-corruption", HealthChecks.Check.DATA_CORRUPTION),
@@ -34,9 +34,9 @@ public final class ReadyEndpoints implements HttpEndpoints {
                     new Probe(PROMOTION, null));
 
     /**
-     * One check.
+     * A named check.
      *
-     * @param health null for the one that looks at the regions
+     * @param health the etcd health check, or null for the check that regions are loaded
      */
     private record Probe(String name, HealthChecks.Check health) {
         String line(Optional<String> failure) {
@@ -44,16 +44,16 @@ public final class ReadyEndpoints implements HttpEndpoints {
                     .orElse("[+]" + name + " ok\n");
         }
 
-        /** What PD says before the reason. */
+        /** Returns the prefix that PD puts before the failure reason. */
         String lead() {
             return name.endsWith("-read") ? name.replace('-', ' ') + " failed: " : "";
         }
     }
 
     /**
-     * What a member knows of the cluster.
+     * This member's view of the cluster.
      *
-     * @param regionsLoaded whether it knows regions, which a leader has to
+     * @param regionsLoaded whether it has loaded the regions, which a leader needs
      */
     public record Knowledge(boolean bootstrapped, boolean regionsLoaded) {
         boolean ready() {
@@ -99,7 +99,9 @@ public final class ReadyEndpoints implements HttpEndpoints {
                         .thenApply(failure -> failure.map(reason -> probe.lead() + reason));
     }
 
-    /** Lists what failed, and with {@code ?verbose} what did not. */
+    /**
+     * Runs the checks. The response lists each check if one has failed or {@code ?verbose} is set.
+     */
     private CompletionStage<HttpReply> check(HttpCall call, List<Probe> probes) {
         List<String> excluded = Query.values(call, "exclude");
         boolean verbose = Query.has(call, "verbose");

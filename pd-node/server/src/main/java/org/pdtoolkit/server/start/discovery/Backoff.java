@@ -4,12 +4,15 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.start.NodeStartException;
 
-/** How long to wait after one more failure in a row: 2, 4, 8 … 256 seconds (etcd discovery). */
+/**
+ * Exponential backoff after consecutive failures: 2, 4, 8, up to 256 seconds, as in etcd's
+ * discovery.
+ */
 final class Backoff {
     private static final Logger LOG = LogManager.getLogger(Backoff.class);
     private static final int DOUBLINGS_MAX = 8;
 
-    /** Lets time pass. */
+    /** Sleeps; replaced in tests. */
     @FunctionalInterface
     interface Pause {
         void seconds(long seconds) throws InterruptedException;
@@ -30,12 +33,12 @@ final class Backoff {
         failures = 0;
     }
 
-    /** Waits after a failure; the log says why and how long. */
+    /** Logs the failure and sleeps for the next backoff interval. */
     void failure(RegistryUnavailableException cause) {
         failures = Math.min(failures + 1, DOUBLINGS_MAX);
         long seconds = 1L << failures;
         LOG.warn(
-                "the discovery service does not answer: retry-in={}s cause=\"{}\"",
+                "the discovery service is unavailable: retry-in={}s cause=\"{}\"",
                 seconds,
                 cause.getMessage());
         try {

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.member.start.NodeStartException;
 
-/** The registry has all founders that it was told to expect, and this node is none of them. */
+/**
+ * Thrown if the registry already has the expected number of initial members and this node is not
+ * one of them.
+ */
 public final class ClusterFullException extends NodeStartException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +18,7 @@ public final class ClusterFullException extends NodeStartException {
         this.founders = founders;
     }
 
-    /** Peer URLs of the founders by name. */
+    /** Returns the peer URLs of the initial members, by name. */
     public Map<String, List<String>> founders() {
         return founders;
     }

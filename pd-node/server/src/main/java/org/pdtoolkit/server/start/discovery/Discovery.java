@@ -11,7 +11,7 @@ import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 
-/** The initial cluster as the configuration says that it is to be found. */
+/** Determines the initial cluster, from the static list or with the configured discovery method. */
 public final class Discovery {
     private static final Logger LOG = LogManager.getLogger(Discovery.class);
 
@@ -22,10 +22,10 @@ public final class Discovery {
     }
 
     /**
-     * Blocks until all founders are known, however long they take.
+     * Returns the initial cluster. Blocks without a timeout until all initial members are known.
      *
-     * @throws ClusterFullException when others have taken all places
-     * @throws NodeStartException saying what else keeps this node from founding a cluster
+     * @throws ClusterFullException if the cluster is complete without this node
+     * @throws NodeStartException if this node cannot bootstrap a cluster for another reason
      */
     public InitialCluster initialCluster() {
         InitialCluster found = config.discovery().map(this::discover).orElseGet(this::configured);
@@ -37,10 +37,10 @@ public final class Discovery {
     }
 
     /**
-     * Peer URLs of the founders, for a node that is none of them and does not sign in. Blocks until
-     * all of them are known.
+     * Returns the peer URLs of the initial members without registering this node, for proxy mode.
+     * Blocks until all are known.
      *
-     * @throws NodeStartException when they cannot be found
+     * @throws NodeStartException if they cannot be determined
      */
     public List<String> peerUrls() {
         Map<String, List<String>> founders =
@@ -48,11 +48,14 @@ public final class Discovery {
         return founders.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Warns of what the configuration asks for in vain, because the data dir holds a member. */
+    /**
+     * Logs that the discovery settings are ignored because the data directory is already
+     * initialized.
+     */
     public void notNeeded() {
         if (config.discovery().isPresent()) {
             LOG.warn(
-                    "discovery is ignored: the data dir holds a member already: data-dir={}",
+                    "discovery is ignored: the data directory is already initialized: data-dir={}",
                     config.dataDir());
         }
     }

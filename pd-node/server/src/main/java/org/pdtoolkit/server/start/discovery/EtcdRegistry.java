@@ -34,8 +34,9 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /**
- * A registry in the keys of a running cluster, etcd's or our own (etcd v3 discovery): {@code
- * /_etcd/registry/<token>/_config/size} and {@code …/members/<id>}, in the order of creation.
+ * A registry stored in the keys of a running etcd or pd-node cluster (etcd v3 discovery). The keys
+ * are {@code /_etcd/registry/<token>/_config/size} and {@code .../members/<id>}; members are
+ * ordered by creation revision.
  */
 final class EtcdRegistry implements Registry {
     private static final String PREFIX = "/_etcd/registry/";
@@ -50,7 +51,7 @@ final class EtcdRegistry implements Registry {
     private final String sizeKey;
     private final String members;
 
-    /** The endpoint that answered last; after a failure the next one. */
+    /** The index of the endpoint to try first. Advances after a failure. */
     private int current;
 
     EtcdRegistry(DiscoverySettings.Registry settings) {
@@ -134,7 +135,7 @@ final class EtcdRegistry implements Registry {
                 });
     }
 
-    /** Ends with the first event of a watch, or with its failure. */
+    /** Completes with the first event of a watch, or with its failure. */
     private static final class FirstChange implements StreamObserver<WatchResponse> {
         private final CompletableFuture<Boolean> seen = new CompletableFuture<>();
 
@@ -148,7 +149,7 @@ final class EtcdRegistry implements Registry {
 
         @Override
         public void onNext(WatchResponse response) {
-            // What was compacted away is a change too.
+            // A compaction may have hidden an event, so it counts as a change.
             if (response.getEventsCount() > 0 || response.getCompactRevision() > 0) {
                 seen.complete(true);
             } else if (response.getCanceled()) {
@@ -166,7 +167,10 @@ final class EtcdRegistry implements Registry {
 
         @Override
         public void onCompleted() {
-            onError(Status.UNAVAILABLE.withDescription("watch ended").asRuntimeException());
+            onError(
+                    Status.UNAVAILABLE
+                            .withDescription("the server closed the watch stream")
+                            .asRuntimeException());
         }
     }
 
@@ -179,7 +183,7 @@ final class EtcdRegistry implements Registry {
                 .withDeadlineAfter(requestMillis, TimeUnit.MILLISECONDS);
     }
 
-    /** Asks each endpoint once, from the one that answered last. */
+    /** Tries each endpoint once, starting with the one that last responded. */
     private <T> T call(Function<Channel, T> rpc) throws RegistryUnavailableException {
         List<String> failures = new ArrayList<>();
         for (int i = 0; i < endpoints.size(); i++) {
@@ -227,18 +231,19 @@ final class EtcdRegistry implements Registry {
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /** Asking again changes nothing about a wrong password or a server of another kind. */
+    /** Throws if a retry cannot help: the credentials are wrong, or the server is not etcd v3. */
     private static void refuseIfFinal(RegistryEndpoint endpoint, Status status) {
         switch (status.getCode()) {
             case UNIMPLEMENTED ->
                     throw Rendezvous.refused(
-                            status.getDescription(), endpoint + " does not speak etcd's v3 API");
+                            status.getDescription(), endpoint + " does not serve the etcd v3 API");
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT ->
                     throw Rendezvous.refused(
                             status.getDescription(),
                             endpoint
-                                    + " refuses, see --discovery-user and --discovery-password; the"
-                                    + " user needs to read and write the token's prefix");
+                                    + " rejected the request; check --discovery-user and"
+                                    + " --discovery-password, and that the user can read and"
+                                    + " write the token's prefix");
             default -> {
                 return;
             }

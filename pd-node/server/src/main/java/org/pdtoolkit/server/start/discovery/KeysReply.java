@@ -8,19 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An answer of etcd's old keys API: a node, or an error.
+ * A response of the etcd v2 keys API: a node or an error.
  *
  * @param node {@code null} for an error
- * @param index of the store when it answered, 0 if it does not say
- * @param errorCode 0 for none
+ * @param index the store's index at the time of the response; 0 if unknown
+ * @param errorCode 0 if there is no error
  */
 record KeysReply(Node node, long index, int errorCode, String message) {
 
     /**
-     * A key.
+     * A key or a directory.
      *
      * @param value empty for a directory
-     * @param children of a directory
+     * @param children the entries of a directory
      */
     record Node(
             String key, String value, long createdIndex, long modifiedIndex, List<Node> children) {
@@ -30,8 +30,11 @@ record KeysReply(Node node, long index, int errorCode, String message) {
     }
 
     /**
-     * @param index from the answer's header; without one the newest that the nodes tell is taken
-     * @throws org.pdtoolkit.member.start.NodeStartException when this is no answer of that API
+     * Parses a response body.
+     *
+     * @param index the index from the response header; if 0, the highest index among the nodes is
+     *     used
+     * @throws org.pdtoolkit.member.start.NodeStartException if the body is not a keys API response
      */
     static KeysReply parse(byte[] body, long index) {
         Node node = null;
@@ -55,7 +58,7 @@ record KeysReply(Node node, long index, int errorCode, String message) {
             throw badEndpoint(e.getMessage().lines().findFirst().orElse("not JSON"));
         }
         if (node == null && errorCode == 0) {
-            throw badEndpoint("neither a node nor an error in the answer");
+            throw badEndpoint("the response has neither a node nor an error");
         }
         return new KeysReply(
                 node, index == 0 && node != null ? node.newest() : index, errorCode, message);
@@ -89,10 +92,10 @@ record KeysReply(Node node, long index, int errorCode, String message) {
         return new Node(key, value, created, modified, List.copyOf(children));
     }
 
-    /** The node, unless the answer is an error. */
+    /** Returns the node, or throws if the response is an error. */
     Node orRefuse() {
         if (node == null) {
-            throw Rendezvous.refused(message, "the registry answers with error " + errorCode);
+            throw Rendezvous.refused(message, "the discovery service returned error " + errorCode);
         }
         return node;
     }
@@ -100,6 +103,6 @@ record KeysReply(Node node, long index, int errorCode, String message) {
     private static RuntimeException badEndpoint(String detail) {
         return Rendezvous.refused(
                 "discovery: bad discovery endpoint",
-                "the URL is not one of a registry of etcd's keys API: " + detail);
+                "the URL does not serve the etcd v2 keys API: " + detail);
     }
 }

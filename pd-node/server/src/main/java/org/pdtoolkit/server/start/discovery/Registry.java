@@ -4,38 +4,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the founders of one cluster sign in and find each other. Thread: one; every call may block.
+ * A discovery service in which the initial members of a cluster register and find each other. Not
+ * thread-safe; every call may block.
  *
- * <p>Each call throws {@link RegistryUnavailableException} when it may be tried again, and {@link
- * org.pdtoolkit.member.start.NodeStartException} when that would not help.
+ * <p>A call throws {@link RegistryUnavailableException} if it may be retried, and {@link
+ * org.pdtoolkit.member.start.NodeStartException} if a retry would not help.
  */
 interface Registry extends AutoCloseable {
 
     /**
-     * One founder as it signed in.
+     * The registration of one member.
      *
-     * @param id member id in lower-case hexadecimal
+     * @param id the member ID in lower-case hexadecimal
      * @param text {@code name=url[,name=url...]}
      */
     record Entry(String id, String text) {}
 
     /**
-     * All that have signed in.
+     * All registrations.
      *
-     * @param index of the registry when it was read
-     * @param entries first come, first listed
+     * @param index the registry's index at the time of the read
+     * @param entries in order of registration
      */
     record Listing(long index, List<Entry> entries) {}
 
-    /** How many founders there shall be, as the operator wrote it; empty if nobody has. */
+    /** Returns the expected cluster size as an unparsed string, or empty if it is not set. */
     Optional<String> size() throws RegistryUnavailableException;
 
     Listing list() throws RegistryUnavailableException;
 
-    /** Adds an entry unless its id is there already, which {@link #list} shows afterwards. */
+    /**
+     * Adds an entry unless its ID is already registered. The caller checks the outcome with {@link
+     * #list}.
+     */
     void signIn(Entry entry) throws RegistryUnavailableException;
 
-    /** Returns once something may have changed after {@code index}. */
+    /** Blocks until the registry may have changed after {@code index}. */
     void awaitChange(long index) throws RegistryUnavailableException;
 
     @Override

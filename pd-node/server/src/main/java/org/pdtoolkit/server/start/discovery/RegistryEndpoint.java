@@ -15,7 +15,7 @@ import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 
-/** One endpoint of a registry, connected to on first use. */
+/** One gRPC endpoint of a registry. It connects on first use. */
 final class RegistryEndpoint implements AutoCloseable {
     private final String text;
     private final ManagedChannel channel;
@@ -58,14 +58,17 @@ final class RegistryEndpoint implements AutoCloseable {
                     transport.acceptAnyCertificate());
         } catch (TlsFileException e) {
             throw new NodeStartException(
-                    "cannot speak TLS to the discovery endpoints with discovery-cacert,"
+                    "cannot set up TLS for the discovery endpoints from discovery-cacert,"
                             + " discovery-cert and discovery-key: "
                             + e.getMessage(),
                     e);
         }
     }
 
-    /** The connection; one that failed is tried at once, not after gRPC's own pause. */
+    /**
+     * Returns the channel. Resets gRPC's backoff, so that a failed connection is retried
+     * immediately.
+     */
     ManagedChannel channel() {
         channel.resetConnectBackoff();
         return channel;

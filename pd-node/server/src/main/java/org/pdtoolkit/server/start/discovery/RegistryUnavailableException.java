@@ -1,6 +1,8 @@
 package org.pdtoolkit.server.start.discovery;
 
-/** A registry does not answer, or not now; the message says why in a few words. */
+/**
+ * Thrown if a registry is unreachable or temporarily unavailable. The message gives a short reason.
+ */
 class RegistryUnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -17,9 +17,9 @@ import org.pdtoolkit.server.start.discovery.Registry.Entry;
 import org.pdtoolkit.server.start.discovery.Registry.Listing;
 
 /**
- * How the founders of a cluster meet in a registry: each signs in unless all places are taken, and
- * waits until they are. The first to sign in are the founders, whoever comes later. Trouble with
- * the registry is waited out, however long it takes. Texts are etcd's.
+ * Implements etcd's discovery protocol. Each node registers unless the cluster is full, then waits
+ * until the expected number of members have registered. The first to register become the initial
+ * members. Registry failures are retried indefinitely. Error messages begin with etcd's wording.
  */
 final class Rendezvous {
     private static final Logger LOG = LogManager.getLogger(Rendezvous.class);
@@ -27,7 +27,7 @@ final class Rendezvous {
     /**
      * This node.
      *
-     * @param id member id in lower-case hexadecimal
+     * @param id the member ID in lower-case hexadecimal
      */
     record Self(String id, String name, List<String> peerUrls) {
         Entry entry() {
@@ -55,10 +55,11 @@ final class Rendezvous {
     }
 
     /**
-     * Peer URLs of the founders by name, this node among them.
+     * Registers this node and returns the peer URLs of the initial members by name, including this
+     * node.
      *
-     * @throws ClusterFullException when others have taken all places
-     * @throws NodeStartException when the registry holds what no cluster can be founded from
+     * @throws ClusterFullException if the cluster is complete without this node
+     * @throws NodeStartException if the registry's contents do not describe a valid cluster
      */
     Map<String, List<String>> meet() {
         int size = parseSize(answer(registry::size));
@@ -69,16 +70,16 @@ final class Rendezvous {
                     registry.signIn(self.entry());
                     return true;
                 });
-        LOG.info("signed in at the discovery service: member={}", self.entry());
+        LOG.info("registered with the discovery service: member={}", self.entry());
         listing = answer(registry::list);
         refuseIfTaken(listing.entries(), size);
         return await(listing, size);
     }
 
     /**
-     * Peer URLs of the founders by name; this node does not become one.
+     * Returns the peer URLs of the initial members by name, without registering this node.
      *
-     * @throws NodeStartException when the registry holds what no cluster can be founded from
+     * @throws NodeStartException if the registry's contents do not describe a valid cluster
      */
     Map<String, List<String>> lookOn() {
         int size = parseSize(answer(registry::size));
@@ -89,14 +90,14 @@ final class Rendezvous {
         Listing listing = first;
         while (listing.entries().size() < size) {
             LOG.info(
-                    "waiting for the other founders: missing={} of={} here={}",
+                    "waiting for the other initial members to register: missing={} of={} here={}",
                     size - listing.entries().size(),
                     size,
                     texts(listing.entries()));
             listing = afterChange(listing);
         }
         List<Entry> founders = listing.entries().subList(0, size);
-        LOG.info("all founders are known: {}", texts(founders));
+        LOG.info("all initial members have registered: {}", texts(founders));
         return members(founders);
     }
 
@@ -124,7 +125,7 @@ final class Rendezvous {
         if (text.isEmpty()) {
             throw refused(
                     "discovery: size key not found",
-                    "put the number of founders there before the first of them starts");
+                    "set it to the number of initial members before starting the first one");
         }
         try {
             int size = Integer.parseInt(text.get().strip());
@@ -132,11 +133,11 @@ final class Rendezvous {
                 return size;
             }
         } catch (NumberFormatException e) {
-            LOG.debug("not a size", e);
+            LOG.debug("the discovery size key is not a number", e);
         }
         throw refused(
                 "discovery: size key is bad",
-                "expected the number of founders, found \"" + text.get() + "\"");
+                "expected the number of initial members, found \"" + text.get() + "\"");
     }
 
     private void refuseIfTaken(List<Entry> entries, int size) {
@@ -147,7 +148,7 @@ final class Rendezvous {
                 if (!entry.text().equals(own.text())) {
                     throw refused(
                             "discovery: found duplicate id",
-                            own.id() + " has signed in as " + entry.text());
+                            own.id() + " is already registered as " + entry.text());
                 }
                 return;
             }
@@ -156,7 +157,7 @@ final class Rendezvous {
             throw new ClusterFullException(
                     "failed to join discovery cluster (discovery: cluster is full): all "
                             + size
-                            + " places are taken by "
+                            + " initial members have registered: "
                             + texts(founders)
                             + ". Add this node to the running cluster as a new member instead, or"
                             + " use another token",
@@ -166,7 +167,7 @@ final class Rendezvous {
             if (members(List.of(entry)).containsKey(self.name())) {
                 throw refused(
                         "discovery: found duplicate name",
-                        self.name() + " has signed in as " + entry.text());
+                        self.name() + " is already registered as " + entry.text());
             }
         }
     }
@@ -184,7 +185,7 @@ final class Rendezvous {
                 if (members.putIfAbsent(member.getKey(), member.getValue()) != null) {
                     throw refused(
                             "discovery: found duplicate name",
-                            member.getKey() + " has signed in twice: " + texts(entries));
+                            member.getKey() + " is registered twice: " + texts(entries));
                 }
             }
             List<String> urls = new ArrayList<>();
@@ -194,7 +195,7 @@ final class Rendezvous {
                         "discovery cluster "
                                 + String.join(",", texts(entries))
                                 + " has duplicate url",
-                        "every founder needs peer URLs of its own");
+                        "each initial member needs its own peer URLs");
             }
         }
         return members;

@@ -19,9 +19,9 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
 
 /**
- * The founders as SRV records name them: each target is a peer port. The one whose address is an
- * own advertised one is this node, the others are numbered until they tell their names. Texts are
- * etcd's.
+ * Discovers the initial members from DNS SRV records, whose targets are peer ports. The target that
+ * resolves to one of this node's advertised peer URLs is this node. The others get numbers as names
+ * until they publish their own. Error messages begin with etcd's wording.
  */
 final class SrvDiscovery {
     private static final Logger LOG = LogManager.getLogger(SrvDiscovery.class);
@@ -36,10 +36,10 @@ final class SrvDiscovery {
     }
 
     /**
-     * Peer URLs by name. Blocks on name servers.
+     * Returns the peer URLs by member name. Blocks on DNS lookups.
      *
-     * @param ownUrls advertised by this node
-     * @throws NodeStartException when there are no records, or this node is not among them
+     * @param ownUrls the peer URLs that this node advertises
+     * @throws NodeStartException if there are no records, or none matches this node
      */
     Map<String, List<String>> members(String ownName, List<URI> ownUrls) {
         named(ownName, ownUrls);
@@ -47,9 +47,9 @@ final class SrvDiscovery {
             throw new NodeStartException(
                     "cannot find local etcd member \""
                             + ownName
-                            + "\" in SRV records: none leads to "
+                            + "\" in SRV records: no record resolves to "
                             + ownUrls
-                            + ", they name "
+                            + "; the records list "
                             + members.values()
                             + (problems.isEmpty() ? "" : "; " + String.join("; ", problems)));
         }
@@ -57,9 +57,9 @@ final class SrvDiscovery {
     }
 
     /**
-     * The same, whether this node is among them or not.
+     * Like {@link #members}, but this node need not be among the records.
      *
-     * @throws NodeStartException when there are no records
+     * @throws NodeStartException if there are no records
      */
     Map<String, List<String>> named(String ownName, List<URI> ownUrls) {
         String suffix = settings.service().map(name -> "-" + name).orElse("");
@@ -73,7 +73,7 @@ final class SrvDiscovery {
                         "error querying DNS SRV records for _" + service + " " + e.getMessage());
             }
         }
-        LOG.info("founders by DNS: domain={} members={}", settings.domain(), members);
+        LOG.info("initial members found in DNS: domain={} members={}", settings.domain(), members);
         if (members.isEmpty()) {
             throw new NodeStartException(
                     "error setting up initial cluster: " + String.join("; ", problems));
@@ -115,7 +115,10 @@ final class SrvDiscovery {
         try {
             return new HashSet<>(Arrays.asList(InetAddress.getAllByName(host)));
         } catch (UnknownHostException e) {
-            LOG.warn("no address for a host that DNS or the configuration names: host={}", host);
+            LOG.warn(
+                    "cannot resolve a host from the SRV records or the advertised peer"
+                            + " URLs: host={}",
+                    host);
             return new HashSet<>();
         }
     }

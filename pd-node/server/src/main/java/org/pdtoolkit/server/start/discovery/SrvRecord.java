@@ -13,21 +13,21 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Where a service runs.
+ * The target of a DNS SRV record.
  *
- * @param target host name without the dot at its end
+ * @param target the host name, without the trailing dot
  */
 record SrvRecord(String target, int port) {
 
     /**
-     * Asks for {@code _service._tcp.domain}; records in the order of target and port, so that every
-     * asker sees the same one.
+     * Looks up {@code _service._tcp.domain}. Records are sorted by target and port, so that all
+     * nodes see the same order.
      *
-     * @param domain {@code dns:///domain}, or {@code dns://server[:port]/domain} to ask that server
-     *     instead of the system's
-     * @throws NamingException when the servers do not answer, or that there is no such record
+     * @param domain {@code dns:///domain}, or {@code dns://server[:port]/domain} to query that
+     *     server instead of the system's resolvers
+     * @throws NamingException if the servers do not respond or the record does not exist
      */
-    // What makes JNDI dangerous are objects that a directory answers with; DNS answers with text.
+    // JNDI is dangerous when a directory returns serialized objects; DNS returns only strings.
     @SuppressWarnings("BanJNDI")
     static List<SrvRecord> lookUp(URI domain, String service) throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();
@@ -55,7 +55,7 @@ record SrvRecord(String target, int port) {
         }
     }
 
-    /** From {@code priority weight port target}. */
+    /** Parses {@code priority weight port target}. */
     private static SrvRecord parse(String text) {
         String[] parts = text.split(" ");
         return new SrvRecord(parts[3].replaceAll("\\.$", ""), Integer.parseInt(parts[2]));

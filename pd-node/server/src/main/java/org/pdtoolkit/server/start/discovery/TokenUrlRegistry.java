@@ -26,14 +26,16 @@ import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.start.discovery.KeysReply.Node;
 
 /**
- * A registry behind a token URL that speaks etcd's old keys API (etcd v2 discovery): {@code
- * <url>/_config/size} and {@code <url>/<id>}, in the order of creation.
+ * A registry at a token URL that serves the etcd v2 keys API (etcd v2 discovery). The keys are
+ * {@code <url>/_config/size} and {@code <url>/<id>}; members are ordered by creation index.
  */
 final class TokenUrlRegistry implements Registry {
     private static final Logger LOG = LogManager.getLogger(TokenUrlRegistry.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    /** An answer that is empty sooner than this is no end of a long poll. */
+    /**
+     * An empty response that arrives sooner than this is an error, not a long poll that timed out.
+     */
     private static final long POLL_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private static final int REPLY_BYTES_MAX = 1 << 20;
@@ -42,9 +44,9 @@ final class TokenUrlRegistry implements Registry {
     private static final int HISTORY_GONE = 401;
 
     /**
-     * How long an answer may take, its last byte included.
+     * Timeouts for a whole response, including its body.
      *
-     * @param poll one that hears nothing for this long is begun again: the connection may be dead
+     * @param poll a long poll is restarted after this time, because its connection may be dead
      */
     record Patience(Duration answer, Duration poll) {
         static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5));
@@ -54,11 +56,13 @@ final class TokenUrlRegistry implements Registry {
     private final Patience patience;
     private final HttpClient client;
 
-    /** Whether an attempt to sign in was left unanswered and may have succeeded. */
+    /** Whether a registration request got no response and so may have succeeded. */
     private boolean unanswered;
 
     /**
-     * @param proxy HTTP proxy on the way
+     * Creates a registry with the default timeouts.
+     *
+     * @param proxy the HTTP proxy to use, if any
      */
     TokenUrlRegistry(URI url, Optional<URI> proxy) {
         this(url, proxy, Patience.DEFAULT);
@@ -123,8 +127,8 @@ final class TokenUrlRegistry implements Registry {
             throw Rendezvous.refused(
                     "discovery: found duplicate id",
                     entry.id()
-                            + " has signed in already: another node has these peer URLs, or this"
-                            + " one has lost its data since; use a new token");
+                            + " is already registered: another node has the same peer URLs, or"
+                            + " this node has lost its data; use a new token");
         }
     }
 
@@ -140,7 +144,7 @@ final class TokenUrlRegistry implements Registry {
         try {
             reply = send(request, patience.poll());
         } catch (EmptyAnswerException e) {
-            // Servers and balancers end a poll so when nothing has happened for their own time.
+            // Servers and load balancers end an idle long poll with an empty response.
             if (System.nanoTime() - begin < POLL_NANOS_MIN) {
                 throw e;
             }
@@ -159,7 +163,7 @@ final class TokenUrlRegistry implements Registry {
             throws RegistryUnavailableException {
         CompletableFuture<HttpResponse<InputStream>> exchange =
                 client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
-        // The client's own limit ends with the header of an answer; the rest might never come.
+        // The HTTP client's own timeout covers only the headers; the body might never arrive.
         CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> giveUp(exchange));
         try {
@@ -172,18 +176,18 @@ final class TokenUrlRegistry implements Registry {
                 throw new RegistryUnavailableException(url + ": HTTP " + response.statusCode());
             }
             if (new String(body, StandardCharsets.UTF_8).isBlank()) {
-                throw new EmptyAnswerException(url + ": an empty answer");
+                throw new EmptyAnswerException(url + ": empty response");
             }
             return KeysReply.parse(
                     body, response.headers().firstValueAsLong("X-Etcd-Index").orElse(0));
         } catch (CancellationException e) {
-            throw new RegistryUnavailableException(url + ": no answer in time", e);
+            throw new RegistryUnavailableException(url + ": timed out", e);
         } catch (IOException e) {
             throw new RegistryUnavailableException(url + ": " + e, e);
         } catch (ExecutionException e) {
             boolean tooLate = e.getCause() instanceof CancellationException;
             throw new RegistryUnavailableException(
-                    url + ": " + (tooLate ? "no answer in time" : e.getCause()), e);
+                    url + ": " + (tooLate ? "timed out" : e.getCause()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeStartException("interrupted while waiting for discovery", e);
@@ -195,10 +199,10 @@ final class TokenUrlRegistry implements Registry {
             return;
         }
         try {
-            // Nothing, if the body has been read; else the thread that reads it fails.
+            // Has no effect if the body has been read; otherwise the reading thread fails.
             exchange.join().body().close();
         } catch (IOException e) {
-            LOG.debug("an answer that took too long", e);
+            LOG.debug("cannot close a discovery response that timed out", e);
         }
     }
 
@@ -208,10 +212,10 @@ final class TokenUrlRegistry implements Registry {
 
     @Override
     public void close() {
-        // Connections end with the client, which has nothing to close on Java 17.
+        // HttpClient has no close method in Java 17; its connections close when it is collected.
     }
 
-    /** Status 200 and nothing more. */
+    /** Thrown for a response with an empty body. */
     private static final class EmptyAnswerException extends RegistryUnavailableException {
         private static final long serialVersionUID = 1;
 

@@ -1,9 +1,9 @@
 /**
- * Where a member without data learns who founds the cluster with it: the configuration, a registry
- * in the keys of another cluster, a registry behind a token URL, or SRV records.
+ * Finds the initial members of a new cluster: from the configuration, etcd v3 discovery, etcd v2
+ * discovery or DNS SRV records.
  *
- * <p>Start with {@link org.pdtoolkit.server.start.discovery.Discovery}. Everything here runs on the
- * thread that starts the node, before a port is open, and may block for as long as the others take
- * to come.
+ * <p>Start with {@link org.pdtoolkit.server.start.discovery.Discovery}. All code here runs on the
+ * thread that starts the node, before any port is open, and may block until the other members have
+ * registered.
  */
 package org.pdtoolkit.server.start.discovery;
