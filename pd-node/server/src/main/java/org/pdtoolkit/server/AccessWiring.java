@@ -3,6 +3,8 @@ package org.pdtoolkit.server;
 import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.List;
+import org.pdtoolkit.cluster.access.AuditStore;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
@@ -29,7 +31,10 @@ final class AccessWiring implements Wiring {
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
-        guard = new RequestGuard(placement.kv(), SystemClock.INSTANCE::monotonicNanos);
+        guard =
+                new RequestGuard(
+                        new ServiceMiddlewareStore(placement.kv()),
+                        SystemClock.INSTANCE::monotonicNanos);
     }
 
     @Override
@@ -40,17 +45,13 @@ final class AccessWiring implements Wiring {
     @Override
     public List<HttpEndpoints> endpoints() {
         Retry retry = new Retry(node.threads().timer(), AUDIT_RETRY_MILLIS, AUDIT_TIMEOUT_MILLIS);
-        AuditLog log =
-                new AuditLog(
-                        placement.store(),
-                        placement.kv()::key,
-                        retry,
-                        SystemClock.INSTANCE::monotonicNanos);
+        AuditStore store = new AuditStore(placement.store(), placement.kv()::key, retry.timer());
+        AuditLog log = new AuditLog(store, retry, SystemClock.INSTANCE::monotonicNanos);
         Audit audit =
                 new Audit(
                         log, node.config().name(), SystemClock.INSTANCE::wallMillis, retry.timer());
         return List.of(
-                new AuditEndpoints(log),
+                new AuditEndpoints(store),
                 new DescriptionEndpoints(),
                 new GuardEndpoints(
                         placement.cluster(), guard, audit, AccessWiring::isRpc, node.metrics()));

@@ -14,6 +14,7 @@ import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.cluster.record.KeptRecords;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.region.RegionDisk;
@@ -289,7 +290,7 @@ final class ClusterWiring implements Wiring {
                         SystemClock.INSTANCE.wallMillis() / 1_000);
         return List.of(
                 new ClusterEndpoints(placement, info, this::maxReplicas),
-                new FailureEndpoints(placement, cluster));
+                new FailureEndpoints(placement, new InvalidRecords(cluster)));
     }
 
     private int maxReplicas() {

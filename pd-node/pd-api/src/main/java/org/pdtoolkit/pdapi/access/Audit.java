@@ -5,7 +5,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.pdtoolkit.cluster.access.AuditRecord;
+import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
@@ -49,8 +50,8 @@ public final class Audit {
     private static final int NAME_CHARS_MAX = 128;
     private static final int TEXT_CHARS_MAX = 1_024;
     private static final int CHANGES_BYTES_MAX = 4_096;
-    private static final int PAGE_BYTES_MAX = 256 << 10;
-    private static final long LARGE_PAGE_REST_MILLIS = 600_000;
+    private static final int RESPONSE_BYTES_MAX = 256 << 10;
+    private static final long LARGE_SUBJECT_SKIP_MILLIS = 600_000;
 
     private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
 
@@ -86,8 +87,8 @@ public final class Audit {
             Router router,
             HttpCall call,
             ApiRoute route,
-            Supplier<CompletionStage<HttpReply>> page) {
-        return route.writes() ? new Request(router, call, route).run(page) : page.get();
+            Supplier<CompletionStage<HttpReply>> endpoint) {
+        return route.writes() ? new Request(router, call, route).run(endpoint) : endpoint.get();
     }
 
     private final class Request {
@@ -101,7 +102,7 @@ public final class Audit {
          */
         private final String[] subject;
 
-        private final Map<String, Object> record;
+        private final AuditRecord.Request request;
 
         /**
          * The subject's path and query. Cached, because computing it may parse the request body.
@@ -116,10 +117,10 @@ public final class Audit {
             this.call = call;
             this.route = route;
             subject = route.details().getOrDefault("changes", "").split(" ");
-            record = described(call);
+            request = describe(call);
         }
 
-        CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> page) {
+        CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> endpoint) {
             // Record a removal in advance too: a member that removes itself cannot write
             // afterwards.
             boolean removal = route.group().equals("members") && route.method().equals("DELETE");
@@ -130,7 +131,7 @@ public final class Audit {
             CompletionStage<HttpReply> answer =
                     begun.thenCompose(stored -> readSubject())
                             .thenAccept(state -> before = state)
-                            .thenComposeAsync(read -> page.get(), pageExecutor());
+                            .thenComposeAsync(read -> endpoint.get(), endpointExecutor());
             return answer.exceptionally(FailureReplies::failed)
                     .thenCompose(this::finish)
                     .handle((stored, failure) -> answer)
@@ -141,7 +142,7 @@ public final class Audit {
          * Moves requests with large bodies to a pool. The read of the subject completes on a shared
          * thread, which must not parse a large body.
          */
-        private Executor pageExecutor() {
+        private Executor endpointExecutor() {
             return call.body().length > INLINE_BODY_BYTES_MAX
                     ? LARGE_BODIES.executor()
                     : Runnable::run;
@@ -149,18 +150,16 @@ public final class Audit {
 
         private CompletionStage<Void> finish(HttpReply reply) {
             String result =
-                    reply.body().length > PAGE_BYTES_MAX
+                    reply.body().length > RESPONSE_BYTES_MAX
                             ? beginning(reply.body())
                             : text(Differences.parsed(reply.body()));
             return readSubject()
                     .thenCompose(after -> store(reply.status(), result, changes(after)));
         }
 
-        private CompletionStage<Void> store(long status, String result, List<Object> changes) {
-            record.put("status", status);
-            record.put("result", cut(result, TEXT_CHARS_MAX));
-            record.put("changes", changes);
-            record.put("note", note);
+        private CompletionStage<Void> store(long status, String result, List<FieldChange> changes) {
+            AuditRecord record =
+                    new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note);
             return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
 
@@ -197,14 +196,14 @@ public final class Audit {
          * which happens for the largest subjects.
          */
         private HttpReply rememberIfLarge(HttpReply reply) {
-            if (reply.body().length > PAGE_BYTES_MAX) {
-                tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_PAGE_REST_MILLIS);
+            if (reply.body().length > RESPONSE_BYTES_MAX) {
+                tooLargeUntil.put(subject[0], wallMillis.getAsLong() + LARGE_SUBJECT_SKIP_MILLIS);
             }
             return reply;
         }
 
         private Object state(HttpReply reply) {
-            if (reply != null && reply.body().length > PAGE_BYTES_MAX) {
+            if (reply != null && reply.body().length > RESPONSE_BYTES_MAX) {
                 note = "too large to compare";
                 return null;
             }
@@ -241,22 +240,18 @@ public final class Audit {
             }
         }
 
-        private List<Object> changes(Object after) {
-            List<Object> changes = new ArrayList<>();
+        private List<FieldChange> changes(Object after) {
+            List<FieldChange> changes = new ArrayList<>();
             if (!note.isEmpty()) {
                 return changes;
             }
             Pattern wanted = Pattern.compile(subject.length > 1 ? subject[1] : "");
             int bytes = 0;
-            for (Differences.Difference one : Differences.between(before, after)) {
-                if (!wanted.matcher(one.field()).lookingAt()) {
+            for (FieldChange change : Differences.between(before, after)) {
+                if (!wanted.matcher(change.field()).lookingAt()) {
                     continue;
                 }
-                Map<String, Object> change = new LinkedHashMap<>();
-                change.put("field", one.field());
-                change.put("before", one.before());
-                change.put("after", one.after());
-                bytes += JsonTree.encode(change).size();
+                bytes += JsonTree.encode(change.toJson()).size();
                 if (bytes > CHANGES_BYTES_MAX) {
                     note = "more changed than is listed";
                     break;
@@ -271,23 +266,20 @@ public final class Audit {
      * Describes the caller. Any client can claim to be forwarding a request, so the address of the
      * actual connection is always recorded too.
      */
-    private Map<String, Object> described(HttpCall call) {
+    private AuditRecord.Request describe(HttpCall call) {
         String address = call.client().getHostString();
         boolean forwarded = call.field(REDIRECTOR).isPresent();
-        Map<String, Object> record = new LinkedHashMap<>();
-        record.put("time", Instant.ofEpochMilli(wallMillis.getAsLong()).toString());
-        record.put("member", member);
-        record.put("user", field(call, "X-Caller-User"));
-        record.put(
-                "program",
-                field(call, call.field("X-Caller-ID").isPresent() ? "X-Caller-ID" : "User-Agent"));
-        record.put("certificate", forwarded ? field(call, FORWARDED_NAME) : call.certificateName());
-        record.put("address", forwarded ? field(call, "X-Forwarded-For") : address);
-        record.put("via", forwarded ? (address + " " + call.certificateName()).strip() : "");
-        record.put("method", call.method());
-        record.put("target", cut(call.target(), TEXT_CHARS_MAX));
-        record.put("body", beginning(call.body()));
-        return record;
+        return new AuditRecord.Request(
+                Instant.ofEpochMilli(wallMillis.getAsLong()).toString(),
+                member,
+                field(call, "X-Caller-User"),
+                field(call, call.field("X-Caller-ID").isPresent() ? "X-Caller-ID" : "User-Agent"),
+                forwarded ? field(call, FORWARDED_NAME) : call.certificateName(),
+                forwarded ? field(call, "X-Forwarded-For") : address,
+                forwarded ? (address + " " + call.certificateName()).strip() : "",
+                call.method(),
+                cut(call.target(), TEXT_CHARS_MAX),
+                beginning(call.body()));
     }
 
     private static String field(HttpCall call, String name) {

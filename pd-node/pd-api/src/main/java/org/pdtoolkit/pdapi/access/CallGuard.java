@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.pdtoolkit.pdapi.access.GuardSettings.Section;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -26,9 +26,9 @@ public final class CallGuard implements ServerInterceptor {
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(
             ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-        Runnable answered =
+        Runnable release =
                 guard.enter(Section.GRPC, call.getMethodDescriptor().getBareMethodName());
-        if (answered == null) {
+        if (release == null) {
             call.close(ErrorCatalogue.RATE_LIMIT.namedStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
@@ -36,7 +36,7 @@ public final class CallGuard implements ServerInterceptor {
         Runnable leave =
                 () -> {
                     if (inside.compareAndSet(true, false)) {
-                        answered.run();
+                        release.run();
                     }
                 };
         ServerCall.Listener<A> listener =

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Compares two JSON values field by field. */
@@ -19,9 +20,6 @@ final class Differences {
      */
     private static final List<String> NAMES =
             List.of("id", "name", "key", "group_id", "service_id");
-
-    /** A changed field. A null value means that the field is absent. */
-    record Difference(String field, Object before, Object after) {}
 
     private Differences() {}
 
@@ -34,20 +32,21 @@ final class Differences {
         }
     }
 
-    static List<Difference> between(Object before, Object after) {
-        List<Difference> found = new ArrayList<>();
+    static List<FieldChange> between(Object before, Object after) {
+        List<FieldChange> found = new ArrayList<>();
         compare("", before, after, found);
         return found;
     }
 
-    private static void compare(String field, Object before, Object after, List<Difference> found) {
+    private static void compare(
+            String field, Object before, Object after, List<FieldChange> found) {
         if (Objects.equals(before, after)) {
             return;
         }
         Map<?, ?> old = parts(before);
         Map<?, ?> now = parts(after);
         if (old == null || now == null) {
-            found.add(new Difference(field, before, after));
+            found.add(new FieldChange(field, before, after));
             return;
         }
         Set<Object> names = new LinkedHashSet<>(old.keySet());

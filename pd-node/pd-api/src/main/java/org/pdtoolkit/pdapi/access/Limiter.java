@@ -1,23 +1,26 @@
 package org.pdtoolkit.pdapi.access;
 
+import org.pdtoolkit.cluster.access.RateLimit;
+
 /**
- * Enforces one {@link Limit} with a token bucket and a count of requests in flight. Thread-safe.
+ * Enforces one {@link RateLimit} with a token bucket and a count of requests in flight.
+ * Thread-safe.
  */
 final class Limiter {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Limit limit;
+    private final RateLimit limit;
     private double tokens;
     private long filledNanos;
     private long inside;
 
-    Limiter(Limit limit, long nowNanos) {
+    Limiter(RateLimit limit, long nowNanos) {
         this.limit = limit;
         this.tokens = limit.burst();
         this.filledNanos = nowNanos;
     }
 
-    Limit limit() {
+    RateLimit limit() {
         return limit;
     }
 
@@ -26,7 +29,7 @@ final class Limiter {
      * completes.
      */
     synchronized boolean enter(long nowNanos) {
-        if (limit.atOnce() > 0 && inside >= limit.atOnce()) {
+        if (limit.concurrency() > 0 && inside >= limit.concurrency()) {
             return false;
         }
         if (limit.rate() > 0) {

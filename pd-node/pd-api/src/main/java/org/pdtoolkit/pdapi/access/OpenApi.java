@@ -59,8 +59,8 @@ public final class OpenApi {
         responses.put(
                 "default", Map.of("description", "The request failed; the body gives the reason."));
         if (route.built()) {
-            Object answer = content(route.details().getOrDefault("answer", "string"));
-            responses.put("200", Map.of("description", "Success.", "content", answer));
+            Object response = content(route.details().getOrDefault("response", "string"));
+            responses.put("200", Map.of("description", "Success.", "content", response));
         }
         operation.put("responses", responses);
         return operation;

@@ -1,7 +1,6 @@
 package org.pdtoolkit.pdapi.access;
 
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,57 +8,53 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Compare;
-import org.pdtoolkit.kv.KeyValue;
-import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.pdapi.access.GuardSettings.Section;
-import org.pdtoolkit.placement.PdKv;
-import org.pdtoolkit.placement.PlacementError;
-import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.cluster.access.RateLimit;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 
 /**
- * Lets requests in, as far as operators have not limited them. The settings are replicated: every
- * member follows them.
+ * Enforces the configured rate limits on this member. Each member polls the replicated
+ * configuration and counts its own requests.
  *
  * <p>Thread: any; never blocks.
  */
 public final class RequestGuard {
     private static final Logger LOG = LogManager.getLogger(RequestGuard.class);
-    private static final String PATH = "service_middleware";
-    private static final int TRIES = 5;
+
     private static final Runnable NOTHING = () -> {};
 
-    private final PdKv kv;
+    private final ServiceMiddlewareStore store;
     private final LongSupplier nanos;
     private final Map<Section, Map<String, Limiter>> limiters = new EnumMap<>(Section.class);
 
-    /** Single writer: {@link #follow}. */
-    private volatile GuardSettings settings = GuardSettings.STANDARD;
+    /** Written only by {@link #apply}. */
+    private volatile ServiceMiddlewareConfig settings = ServiceMiddlewareConfig.DEFAULT;
 
-    /** Revision of the settings followed last. */
+    /** The revision of {@link #settings}. */
     private long revision;
 
     /**
-     * @param nanos a clock that only moves forward
+     * Starts with the default configuration.
+     *
+     * @param nanos a monotonic clock
      */
-    public RequestGuard(PdKv kv, LongSupplier nanos) {
-        this.kv = kv;
+    public RequestGuard(ServiceMiddlewareStore store, LongSupplier nanos) {
+        this.store = store;
         this.nanos = nanos;
         for (Section section : Section.values()) {
             limiters.put(section, new ConcurrentHashMap<>());
         }
     }
 
-    public GuardSettings settings() {
+    public ServiceMiddlewareConfig settings() {
         return settings;
     }
 
     /**
-     * Lets a request in.
+     * Admits a request unless it exceeds the limit of its service label.
      *
-     * @return to be run when it is answered; null when there are too many
+     * @return a callback to run when the request completes, or null if it is rejected
      */
     public Runnable enter(Section section, String name) {
         Limiter limiter = settings.limits(section).on() ? limiters.get(section).get(name) : null;
@@ -69,74 +64,42 @@ public final class RequestGuard {
         return limiter.enter(nanos.getAsLong()) ? limiter::leave : null;
     }
 
-    /** Changes the settings; the future fails with what {@code edit} throws or with placement's. */
-    public CompletableFuture<GuardSettings> change(UnaryOperator<GuardSettings> edit) {
-        return change(edit, TRIES);
-    }
-
-    private CompletableFuture<GuardSettings> change(UnaryOperator<GuardSettings> edit, int tries) {
-        Bytes key = kv.key(PATH);
-        return kv.read(Op.Range.of(key))
-                .thenCompose(
-                        found -> {
-                            KeyValue stored = found.first();
-                            GuardSettings next = edit.apply(decoded(stored));
-                            long seen = stored == null ? 0 : stored.modRevision();
-                            return kv.write(
-                                            Op.Txn.when(
-                                                    List.of(Compare.modRevision(key, seen)),
-                                                    List.of(
-                                                            Op.Put.of(
-                                                                    key,
-                                                                    JsonTree.encode(next.json())))))
-                                    .thenCompose(
-                                            result -> {
-                                                if (result.succeeded()) {
-                                                    follow(next, result.revision());
-                                                    return CompletableFuture.completedFuture(next);
-                                                }
-                                                return tries > 1
-                                                        ? change(edit, tries - 1)
-                                                        : CompletableFuture.failedFuture(
-                                                                conflict());
-                                            });
+    /**
+     * Updates the configuration and applies it at once; see {@link ServiceMiddlewareStore#update}.
+     */
+    public CompletableFuture<ServiceMiddlewareConfig> change(
+            UnaryOperator<ServiceMiddlewareConfig> edit) {
+        return store.update(edit)
+                .thenApply(
+                        updated -> {
+                            apply(updated);
+                            return updated.config();
                         });
     }
 
-    private static PlacementException conflict() {
-        return new PlacementException(PlacementError.TXN_CONFLICT, "others change it too");
-    }
-
-    private static GuardSettings decoded(KeyValue stored) {
-        return stored == null ? GuardSettings.STANDARD : GuardSettings.decoded(stored.value());
-    }
-
-    /** Looks whether another member has changed the settings; to be called every few seconds. */
+    /** Applies changes made through other members. Must be called every few seconds. */
     public void tick() {
-        var unused =
-                kv.read(Op.Range.of(kv.key(PATH)).asSerializable())
-                        .thenAccept(
-                                found -> {
-                                    KeyValue stored = found.first();
-                                    follow(
-                                            decoded(stored),
-                                            stored == null ? 0 : stored.modRevision());
-                                })
+        CompletableFuture<Void> unused =
+                store.readLocal()
+                        .thenAccept(this::apply)
                         .exceptionally(
                                 failure -> {
-                                    LOG.debug("limits are not followed: {}", failure.toString());
+                                    LOG.debug(
+                                            "cannot refresh the rate limits: {}",
+                                            failure.toString());
                                     return null;
                                 });
     }
 
-    private synchronized void follow(GuardSettings next, long at) {
-        if (at < revision) {
+    private synchronized void apply(ServiceMiddlewareStore.Versioned stored) {
+        if (stored.revision() < revision) {
             return;
         }
-        revision = at;
+        revision = stored.revision();
+        ServiceMiddlewareConfig next = stored.config();
         for (Section section : Section.values()) {
             Map<String, Limiter> mine = limiters.get(section);
-            Map<String, Limit> wanted = next.limits(section).byName();
+            Map<String, RateLimit> wanted = next.limits(section).byName();
             mine.keySet().retainAll(wanted.keySet());
             wanted.forEach(
                     (name, limit) -> {

@@ -74,15 +74,15 @@ final class Forwarding implements ServerInterceptor {
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
-        ClientCall<Q, A> onward;
+        ClientCall<Q, A> upstream;
         try {
-            onward = channels.to(url).newCall(call.getMethodDescriptor(), options);
+            upstream = channels.to(url).newCall(call.getMethodDescriptor(), options);
         } catch (IllegalArgumentException unusable) {
             return refuse(call, ErrorCatalogue.NOT_LEADER.status());
         }
         Metadata metadata = new Metadata();
         metadata.put(HOST, "");
-        return ForwardedCall.start(call, onward, metadata);
+        return ForwardedCall.start(call, upstream, metadata);
     }
 
     private static boolean timestamps(ServerCall<?, ?> call) {

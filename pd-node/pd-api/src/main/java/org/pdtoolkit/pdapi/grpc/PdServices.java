@@ -31,7 +31,7 @@ public final class PdServices implements AutoCloseable {
                 new PdCallTable(
                         new PdChecks(leadership, cluster),
                         new Forwarding(leadership, memberId, channels));
-        calls.forEach(noun -> noun.addTo(table));
+        calls.forEach(group -> group.addTo(table));
         this.services =
                 table.services().stream().<BindableService>map(service -> () -> service).toList();
     }

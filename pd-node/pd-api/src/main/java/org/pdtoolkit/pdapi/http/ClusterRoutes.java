@@ -40,23 +40,25 @@ public final class ClusterRoutes {
     }
 
     /** Adds an endpoint that is called only after the cluster is bootstrapped. */
-    public ClusterRoutes add(String method, String path, HttpEndpoint page) {
+    public ClusterRoutes add(String method, String path, HttpEndpoint endpoint) {
         return always(
                 method,
                 path,
                 (call, variables) ->
-                        known.getAsBoolean() ? page.answer(call, variables) : notBootstrapped());
+                        known.getAsBoolean()
+                                ? endpoint.answer(call, variables)
+                                : notBootstrapped());
     }
 
     /** Adds an endpoint that is called even if the cluster is not bootstrapped. */
-    public ClusterRoutes always(String method, String path, HttpEndpoint page) {
+    public ClusterRoutes always(String method, String path, HttpEndpoint endpoint) {
         router.add(
                 method,
                 PdApi.V1 + path,
                 (call, variables) -> {
                     CompletionStage<HttpReply> answer;
                     try {
-                        answer = page.answer(call, variables);
+                        answer = endpoint.answer(call, variables);
                     } catch (RuntimeException e) {
                         answer = CompletableFuture.failedFuture(e);
                     }

@@ -20,7 +20,8 @@ public final class DescriptionEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         // Build the document off the network event loop, which also serves timestamps.
-        HttpEndpoint page = (call, variables) -> CompletableFuture.supplyAsync(() -> Made.REPLY);
-        router.add("GET", PATH, page).add("GET", "/swagger/doc.json", page);
+        HttpEndpoint endpoint =
+                (call, variables) -> CompletableFuture.supplyAsync(() -> Made.REPLY);
+        router.add("GET", PATH, endpoint).add("GET", "/swagger/doc.json", endpoint);
     }
 }

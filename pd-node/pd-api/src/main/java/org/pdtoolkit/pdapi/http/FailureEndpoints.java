@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -14,11 +15,7 @@ import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.FailureLog;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
-import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
 /**
@@ -30,11 +27,11 @@ public final class FailureEndpoints implements HttpEndpoints {
     static final String FAILURES = "/admin/failures";
 
     private final PdCluster cluster;
-    private final PdScheduling scheduling;
+    private final InvalidRecords invalidRecords;
 
-    public FailureEndpoints(PdCluster cluster, PdScheduling scheduling) {
+    public FailureEndpoints(PdCluster cluster, InvalidRecords invalidRecords) {
         this.cluster = cluster;
-        this.scheduling = scheduling;
+        this.invalidRecords = invalidRecords;
     }
 
     @Override
@@ -47,7 +44,7 @@ public final class FailureEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
         CompletionStage<Collection<InvalidRecord>> invalid =
                 cluster.bootstrapped()
-                        ? scheduling.ask(state -> state.cluster().failures().invalidRecords())
+                        ? invalidRecords.list()
                         : CompletableFuture.completedFuture(List.of());
         return invalid.thenApply(records -> Replies.json(json -> write(json, records)));
     }
@@ -70,45 +67,32 @@ public final class FailureEndpoints implements HttpEndpoints {
             json.writeStringField("path", record.path());
             json.writeStringField("reason", record.reason());
             json.writeBooleanField("blocks_scheduling", record.blocksScheduling());
-            json.writeBooleanField("deletable", isDeletable(record.path()));
+            json.writeBooleanField("deletable", invalidRecords.isDeletable(record.path()));
             json.writeEndObject();
         }
         json.writeEndArray();
         json.writeEndObject();
     }
 
-    /**
-     * Deleting the settings would reset the readable ones too, and deleting the cluster record
-     * would allow a second bootstrap. Records that scheduling does not load have their own API.
-     */
-    private boolean isDeletable(String path) {
-        return !path.equals(Records.CONFIG)
-                && !path.equals(Records.CLUSTER)
-                && scheduling.records().get(path) != null;
-    }
-
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         String path = Query.first(call, "path");
-        return scheduling.change(state -> delete(state, path));
+        return invalidRecords.delete(path).thenApply(outcome -> reply(outcome, path));
     }
 
-    private Change<HttpReply> delete(Scheduling state, String path) {
-        if (!state.cluster().failures().isInvalid(path)) {
-            return Change.none(
+    private static HttpReply reply(InvalidRecords.Deletion outcome, String path) {
+        return switch (outcome) {
+            case DELETED -> Replies.message(200, "The record is deleted.");
+            case NOT_INVALID ->
                     Replies.message(
                             404,
-                            "'%s' is not a known invalid record; run 'pdctl doctor' to list them"
-                                    .formatted(path)));
-        }
-        if (!isDeletable(path)) {
-            return Change.none(
+                            ("'%s' is not an invalid record; run 'pdctl doctor' to list"
+                                            + " invalid records")
+                                    .formatted(path));
+            case NOT_DELETABLE ->
                     Replies.message(
                             400,
                             "'%s' cannot be deleted; correct it as 'pdctl doctor' describes"
-                                    .formatted(path)));
-        }
-        return new Change.Writes()
-                .delete(path)
-                .answer(Replies.message(200, "The record is deleted."));
+                                    .formatted(path));
+        };
     }
 }

@@ -1,7 +1,6 @@
 package org.pdtoolkit.pdapi.http;
 
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -18,8 +18,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
  * Sends HTTP requests to other members and to stores, with this node's certificate if TLS is
  * enabled. Redirects are not followed.
  *
- * <p>Thread: any; only {@link #get} blocks. The JDK client is created on first use, because loading
- * its classes would slow down start-up and most nodes do not need it at first.
+ * <p>Thread: any; only {@link #get} blocks.
  */
 public final class MemberClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -27,7 +26,7 @@ public final class MemberClient {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final Optional<TlsFiles> tls;
-    private HttpClient client;
+    private final LazyHttpClient client;
 
     /**
      * Creates a client.
@@ -36,6 +35,10 @@ public final class MemberClient {
      */
     public MemberClient(Optional<TlsFiles> tls) {
         this.tls = tls;
+        client =
+                new LazyHttpClient(
+                        CONNECT_TIMEOUT,
+                        builder -> tls.map(TlsContexts::calling).ifPresent(builder::sslContext));
     }
 
     /**
@@ -50,7 +53,8 @@ public final class MemberClient {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(false);
         }
-        return client().sendAsync(
+        return client.get()
+                .sendAsync(
                         request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
                         HttpResponse.BodyHandlers.discarding())
                 // The request timeout applies only until the response headers arrive.
@@ -66,7 +70,8 @@ public final class MemberClient {
     }
 
     CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request) {
-        return client().sendAsync(
+        return client.get()
+                .sendAsync(
                         request.timeout(REQUEST_TIMEOUT).build(),
                         HttpResponse.BodyHandlers.ofByteArray());
     }
@@ -82,7 +87,8 @@ public final class MemberClient {
             throws IOException, InterruptedException {
         String url = (tls.isPresent() ? "https://" : "http://") + target;
         CompletableFuture<HttpResponse<byte[]>> exchange =
-                client().sendAsync(
+                client.get()
+                        .sendAsync(
                                 HttpRequest.newBuilder(Outbound.http(url)).build(),
                                 head -> new LimitedBody(bytesMax));
         try {
@@ -99,18 +105,5 @@ public final class MemberClient {
             // Closes the connection of an exchange that has not completed.
             exchange.cancel(true);
         }
-    }
-
-    private synchronized HttpClient client() {
-        if (client == null) {
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder()
-                            .version(HttpClient.Version.HTTP_1_1)
-                            .followRedirects(HttpClient.Redirect.NEVER)
-                            .connectTimeout(CONNECT_TIMEOUT);
-            tls.ifPresent(files -> builder.sslContext(TlsContexts.calling(files)));
-            client = builder.build();
-        }
-        return client;
     }
 }

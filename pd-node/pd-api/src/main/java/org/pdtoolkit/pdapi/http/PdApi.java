@@ -74,10 +74,10 @@ public final class PdApi implements HttpApi.Dispatcher {
     }
 
     @Override
-    public CompletionStage<HttpReply> answer(Router pages, HttpCall call, String path) {
+    public CompletionStage<HttpReply> answer(Router router, HttpCall call, String path) {
         return answeredHere(call, path)
-                ? pages.answer(call, path)
-                : proxy.forward(call, path.startsWith(V2), () -> pages.answer(call, path));
+                ? router.answer(call, path)
+                : proxy.forward(call, path.startsWith(V2), () -> router.answer(call, path));
     }
 
     private boolean answeredHere(HttpCall call, String path) {

@@ -70,7 +70,7 @@ public final class ServiceEndpoints implements HttpEndpoints {
     }
 
     /** Wraps an endpoint to require a bootstrapped cluster and a valid keyspace group ID. */
-    private HttpEndpoint page(HttpEndpoint page) {
+    private HttpEndpoint page(HttpEndpoint endpoint) {
         return (call, variables) ->
                 V2Api.answer(
                         () -> {
@@ -81,7 +81,7 @@ public final class ServiceEndpoints implements HttpEndpoints {
                                     variables.isEmpty()
                                             || (variables.get(0).matches("\\d{1,18}")
                                                     && isGroup(Long.valueOf(variables.get(0))));
-                            return valid ? page.answer(call, variables) : badId();
+                            return valid ? endpoint.answer(call, variables) : badId();
                         });
     }
 

@@ -55,14 +55,14 @@ public final class V2Api {
     }
 
     /** Wraps an endpoint so that it fails until the cluster is bootstrapped. */
-    public static HttpEndpoint page(PdCluster cluster, HttpEndpoint page) {
+    public static HttpEndpoint page(PdCluster cluster, HttpEndpoint endpoint) {
         return (call, variables) ->
                 answer(
                         () -> {
                             if (!cluster.bootstrapped()) {
                                 throw new Refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
                             }
-                            return page.answer(call, variables);
+                            return endpoint.answer(call, variables);
                         });
     }
 

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.access.AuditRecord;
+import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
@@ -36,8 +38,9 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.Retry;
+import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
 
-/** The audit on the real store in memory. */
+/** Tests auditing against the real key-value store, held in memory. */
 @Timeout(60)
 class AuditTest {
     private static final String CONFIG = "/pd/api/v1/config";
@@ -45,26 +48,49 @@ class AuditTest {
     @AutoClose private final AdapterTimer timer = new AdapterTimer();
     private final MemoryKv kv = new MemoryKv();
     private final AtomicLong nanos = new AtomicLong();
+    private final AuditStore stored = new AuditStore(kv, kv::key, timer);
     private final AuditLog log = on(kv);
     private final Audit audit = new Audit(log, "pd1", () -> 0, timer);
     private final AtomicInteger reads = new AtomicInteger();
     private volatile CompletionStage<HttpReply> subject;
 
     private AuditLog on(ReplicatedKv store) {
-        return new AuditLog(store, kv::key, new Retry(timer, 1, 10_000), nanos::get);
+        return new AuditLog(
+                new AuditStore(store, kv::key, timer), new Retry(timer, 1, 10_000), nanos::get);
     }
 
     private void append(int count) {
         for (long i = 0; i < count; i++) {
             nanos.addAndGet(1_000_000_000);
-            log.append(Map.of("status", i)).join();
+            log.append(record(i)).join();
         }
     }
 
+    private static AuditRecord record(long status) {
+        AuditRecord.Request request =
+                new AuditRecord.Request("t", "m", "u", "p", "c", "a", "v", "POST", "/x", "b");
+        return new AuditRecord(
+                request, status, "r", List.of(new AuditRecord.FieldChange("f", null, 1L)), "n");
+    }
+
+    /** Returns one field of all records, newest first, as the audit endpoint serves them. */
     private List<?> column(String name) {
-        return log.read(Long.MAX_VALUE, AuditLog.KEPT_MAX).join().stream()
-                .map(record -> ((Map<?, ?>) record).get(name))
-                .toList();
+        Router router = new Router();
+        new AuditEndpoints(stored).addTo(router);
+        String target = "/pd/api/v1/audit?limit=" + AuditStore.KEPT_MAX;
+        HttpReply reply = router.read(call("GET", ""), target).toCompletableFuture().join();
+        return ((List<?>) Differences.parsed(reply.body()))
+                .stream().map(record -> ((Map<?, ?>) record).get(name)).toList();
+    }
+
+    private static HttpCall call(String method, String body) {
+        return new HttpCall(
+                method,
+                CONFIG,
+                List.of(),
+                body.getBytes(StandardCharsets.UTF_8),
+                new InetSocketAddress(0),
+                new CompletableFuture<>());
     }
 
     private Bytes key(int number) {
@@ -72,17 +98,30 @@ class AuditTest {
     }
 
     @Test
-    void keepsTheLastRecordsAndReadsThemPageByPage() {
-        append(AuditLog.KEPT_MAX + 300);
-        assertEquals(Collections.nCopies(AuditLog.KEPT_MAX, true), column("intact"));
+    void keepsTheLastRecordsAndReadsThemWithPagination() {
+        append(AuditStore.KEPT_MAX + 300);
+        assertEquals(Collections.nCopies(AuditStore.KEPT_MAX, true), column("intact"));
         assertNull(kv.get(key(200).toUtf8()));
-        List<Object> all = log.read(Long.MAX_VALUE, AuditLog.KEPT_MAX).join();
-        assertEquals(all.subList(all.size() - 2, all.size()), log.read(303, 10).join());
-        assertEquals(List.of(), log.read(5, 10).join());
+        List<AuditStore.Entry> all = stored.read(Long.MAX_VALUE, AuditStore.KEPT_MAX).join();
+        assertEquals(all.subList(all.size() - 2, all.size()), stored.read(303, 10).join());
+        assertEquals(List.of(), stored.read(5, 10).join());
     }
 
     @Test
-    void editedAndDeletedRecordsShow() {
+    void aRecordHasTheStoredFormat() {
+        append(1);
+        assertEquals(
+                """
+            {"time":"t","member":"m","user":"u","program":"p","certificate":"c","address":"a",\
+            "via":"v","method":"POST","target":"/x","body":"b","status":0,"result":"r",\
+            "changes":[{"field":"f","before":null,"after":1}],"note":"n","missed":0,\
+            "previous_hash":""}\
+            """,
+                kv.get(key(1).toUtf8()));
+    }
+
+    @Test
+    void editedAndDeletedRecordsAreDetected() {
         append(5);
         kv.with(key(5).toUtf8(), kv.get(key(5).toUtf8()).replace("status\":4", "status\":9"));
         kv.delete(Op.Delete.of(key(3))).join();
@@ -90,7 +129,7 @@ class AuditTest {
     }
 
     @Test
-    void aDamagedHeadShowsAndOverwritesNothing() {
+    void aDamagedHeadIsDetectedAndOverwritesNothing() {
         append(2);
         kv.with(MemoryKv.ROOT + "audit/head", "written by another tool");
         kv.with(key(1).toUtf8() + "x", "so is this");
@@ -99,7 +138,7 @@ class AuditTest {
     }
 
     @Test
-    void eachRecordCountsOnceWhenMembersCompeteAndAnswersAreLost() {
+    void eachRecordCountsOnceWhenMembersCompeteAndResponsesAreLost() {
         SplittableRandom random = new SplittableRandom(1);
         InvocationHandler lossy =
                 (proxy, method, arguments) -> {
@@ -116,7 +155,7 @@ class AuditTest {
                                 lossy);
         List<AuditLog> members = List.of(on(store), on(store), on(store));
         IntStream.range(0, 60)
-                .mapToObj(i -> members.get(i % 3).append(Map.of("status", i)))
+                .mapToObj(i -> members.get(i % 3).append(record(i)))
                 .toList()
                 .forEach(CompletableFuture::join);
         assertEquals(60, Set.copyOf(column("status")).size());
@@ -126,14 +165,14 @@ class AuditTest {
     @Test
     void aFloodIsCountedInsteadOfStored() {
         for (int i = 0; i < 1_007; i++) {
-            log.append(Map.of()).join();
+            log.append(record(200)).join();
         }
         append(1);
         assertEquals(1_001L, column("number").get(0));
         assertEquals(7L, column("missed").get(0));
     }
 
-    private static CompletionStage<HttpReply> page(Object tree) {
+    private static CompletionStage<HttpReply> response(Object tree) {
         return CompletableFuture.completedFuture(Replies.tree(200, tree));
     }
 
@@ -147,14 +186,7 @@ class AuditTest {
                                     reads.incrementAndGet();
                                     return subject;
                                 });
-        HttpCall call =
-                new HttpCall(
-                        "POST",
-                        CONFIG,
-                        List.of(),
-                        body.getBytes(StandardCharsets.UTF_8),
-                        new InetSocketAddress(0),
-                        new CompletableFuture<>());
+        HttpCall call = call("POST", body);
         return audit.around(router, call, ApiRoute.of("POST", CONFIG).orElseThrow(), change)
                 .toCompletableFuture()
                 .join()
@@ -164,15 +196,15 @@ class AuditTest {
     @Test
     void aSubjectThatHangsDoesNotStopTheChange() {
         subject = new CompletableFuture<>();
-        assertEquals(200, post("", () -> page("done")));
+        assertEquals(200, post("", () -> response("done")));
         assertEquals(List.of("could not be compared"), column("note"));
     }
 
     @Test
     void aLargeSubjectIsNotReadAgainAndAgain() {
-        subject = page("x".repeat(300_000));
-        post("", () -> page("done"));
-        post("", () -> page("done"));
+        subject = response("x".repeat(300_000));
+        post("", () -> response("done"));
+        post("", () -> response("done"));
         assertEquals(1, reads.get());
         assertEquals(Collections.nCopies(2, "too large to compare"), column("note"));
     }
@@ -180,15 +212,15 @@ class AuditTest {
     @Test
     void aRecordStaysSmallWhateverIsSent() {
         String large = "a" + Character.toString(0x1F600).repeat(10_000);
-        subject = page(Map.of());
-        post(large, () -> subject = page(Map.of("a", large)));
+        subject = response(Map.of());
+        post(large, () -> subject = response(Map.of("a", large)));
         assertEquals(List.of(large.substring(0, 1_023) + "..."), column("body"));
         assertEquals(List.of("more changed than is listed"), column("note"));
     }
 
     @Test
-    void aPageThatThrowsIsRecorded() {
-        subject = page(Map.of());
+    void anEndpointThatThrowsIsRecorded() {
+        subject = response(Map.of());
         assertThrows(
                 CompletionException.class,
                 () ->
@@ -201,7 +233,7 @@ class AuditTest {
     }
 
     @Test
-    void everySubjectIsAPage() {
+    void everySubjectIsAGetEndpoint() {
         for (ApiRoute route : ApiRoute.all()) {
             String path =
                     route.details()

@@ -25,7 +25,10 @@ import org.pdtoolkit.wire.pdpb.GetStoreResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** Each {@link Access} on a node in each state, with a call that has no checks of its own. */
+/**
+ * Tests each {@link Access} level against each node state, with a call that has no checks of its
+ * own.
+ */
 class AccessTest {
     private static final long CLUSTER = 7;
 
@@ -110,7 +113,7 @@ class AccessTest {
             Access access, String node, String forTheLeader, String forAnyone) {
         placement.clusterId = node.equals("unstarted") ? 0 : CLUSTER;
         placement.serving = node.equals("leader") || node.equals("unbootstrapped");
-        // The cluster runs on the leader only.
+        // Only the leader runs the cluster.
         placement.bootstrapped = node.equals("leader");
         open(access);
         assertEquals(forTheLeader, answer(CLUSTER, new Metadata()));

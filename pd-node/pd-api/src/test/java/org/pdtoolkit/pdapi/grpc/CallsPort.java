@@ -22,8 +22,9 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.Ports;
 
 /**
- * Some calls over a real port. Requests and answers are protobuf's text form; the header is filled
- * in for the one and left out of the other unless it holds an error.
+ * Serves gRPC handlers on a real port for tests. Requests and responses are in protobuf text
+ * format. The request header is filled in, and the response header is omitted unless it holds an
+ * error.
  */
 public final class CallsPort implements AutoCloseable {
     static final long CLUSTER = 7;
@@ -44,7 +45,7 @@ public final class CallsPort implements AutoCloseable {
         channel = Ports.channel(port);
     }
 
-    /** The answer, or {@code CODE text} when the call fails. */
+    /** Makes a unary call and returns the response, or {@code CODE message} if the call fails. */
     public <Q, A> String call(MethodDescriptor<Q, A> method, String request) {
         try {
             return text(
@@ -60,7 +61,10 @@ public final class CallsPort implements AutoCloseable {
         return refused.getStatus().getCode() + " " + refused.getStatus().getDescription();
     }
 
-    /** What a stream of answers brings; the last one is its end. */
+    /**
+     * Opens a server stream and returns a queue of its responses. The last element describes how
+     * the stream ended.
+     */
     public <Q, A> BlockingQueue<String> stream(MethodDescriptor<Q, A> method, String request) {
         BlockingQueue<String> answers = new LinkedBlockingQueue<>();
         ClientCalls.asyncServerStreamingCall(
@@ -85,7 +89,7 @@ public final class CallsPort implements AutoCloseable {
         return answers;
     }
 
-    /** The next of them. */
+    /** Waits for the next response of a stream. */
     public static String next(BlockingQueue<String> answers) throws InterruptedException {
         return answers.poll(30, TimeUnit.SECONDS);
     }

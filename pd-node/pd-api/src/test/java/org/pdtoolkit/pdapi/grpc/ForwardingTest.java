@@ -38,7 +38,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** Calls that name the leader, sent to a follower and to the leader, over real ports. */
+/** Sends calls with {@code pd-forwarded-host} to a follower and to the leader, over real ports. */
 class ForwardingTest {
     private static final long LEADER = 1;
     private static final long FOLLOWER = 2;
@@ -96,17 +96,17 @@ class ForwardingTest {
     private static class Ignoring implements StreamObserver<TsoResponse> {
         @Override
         public void onNext(TsoResponse answer) {
-            // Of no interest.
+            // Ignored.
         }
 
         @Override
         public void onError(Throwable failure) {
-            // Of no interest.
+            // Ignored.
         }
 
         @Override
         public void onCompleted() {
-            // Of no interest.
+            // Ignored.
         }
     }
 

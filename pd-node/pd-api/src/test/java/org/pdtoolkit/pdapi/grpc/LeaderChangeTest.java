@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** What clients are told while one leader goes and the next one comes. */
+/** Tests the responses that clients get during a leader change. */
 @Timeout(60)
 class LeaderChangeTest {
     private final ScriptedPlacement placement = new ScriptedPlacement();
@@ -65,7 +65,10 @@ class LeaderChangeTest {
         change.poll();
     }
 
-    /** Calls of one connection are taken in their order. */
+    /**
+     * Waits until the server has received the earlier calls; it handles the calls of one connection
+     * in order.
+     */
     private void awaitCallsBefore() {
         assertEquals(
                 1,

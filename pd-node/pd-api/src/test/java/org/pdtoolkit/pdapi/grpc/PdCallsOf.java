@@ -11,7 +11,7 @@ import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 
-/** The calls that the placement layer answers, with that layer scripted. */
+/** Builds the gRPC handlers that use the placement layer, with a scripted placement layer. */
 public final class PdCallsOf {
     private PdCallsOf() {}
 

@@ -57,7 +57,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ServiceMode;
 
-/** The unary calls over a real port, with the placement layer scripted. */
+/** Tests the unary calls over a real port, with a scripted placement layer. */
 class PdServiceTest {
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final FixedKv kv = new FixedKv();

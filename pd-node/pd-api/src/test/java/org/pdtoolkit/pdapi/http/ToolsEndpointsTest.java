@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.cluster.access.AuditStore;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.Markers;
 import org.pdtoolkit.cluster.support.MemoryKv;
@@ -34,7 +36,10 @@ import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.PdRestore.Lift;
 
-/** Pages of tools that run and restore clusters; most answers are recorded ones of PD. */
+/**
+ * Tests the endpoints that deployment and restore tools use. Most expected responses were recorded
+ * from PD.
+ */
 class ToolsEndpointsTest {
     private static final long NOW = 1_700_000_000_000L;
 
@@ -82,8 +87,10 @@ class ToolsEndpointsTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        RequestGuard guard = new RequestGuard(kv, nanos::get);
-        AuditLog log = new AuditLog(kv, kv::key, new Retry(timer, 1, 1_000), nanos::get);
+        RequestGuard guard = new RequestGuard(new ServiceMiddlewareStore(kv), nanos::get);
+        AuditLog log =
+                new AuditLog(
+                        new AuditStore(kv, kv::key, timer), new Retry(timer, 1, 1_000), nanos::get);
         new GuardEndpoints(
                         placement,
                         guard,
@@ -165,32 +172,32 @@ class ToolsEndpointsTest {
     @Test
     void timestampsAreLiftedWithinBoundsOrByForce() {
         String refusal = "403 \"[PD:tso:ErrResetUserTimestamp]reset user timestamp failed, ";
-        String page = "POST v1/admin/reset-ts";
+        String route = "POST v1/admin/reset-ts";
         String lifted = "200 \"Reset ts successfully.\"";
-        answers(page, "{}", "400 \"invalid tso value\"");
-        answers(page, "{\"tso\":500}", "400 \"invalid tso value\"");
+        answers(route, "{}", "400 \"invalid tso value\"");
+        answers(route, "{\"tso\":500}", "400 \"invalid tso value\"");
         answers(
-                page,
+                route,
                 "{\"tso\":\"500\",\"force-use-larger\":1}",
                 "400 \"invalid force-use-larger value\"");
-        answers(page, "{\"tso\":\"500\"}", lifted);
-        answers(page, "{\"tso\":\"1\"}", refusal + "the specified ts is smaller than now\"");
-        answers(page, "{\"tso\":\"2000\"}", refusal + "the specified ts is too larger than now\"");
-        answers(page, "{\"tso\":\"1\",\"force-use-larger\":true}", lifted);
-        answers(page, "{\"tso\":\"2000\",\"force-use-larger\":true}", lifted);
+        answers(route, "{\"tso\":\"500\"}", lifted);
+        answers(route, "{\"tso\":\"1\"}", refusal + "the specified ts is smaller than now\"");
+        answers(route, "{\"tso\":\"2000\"}", refusal + "the specified ts is too larger than now\"");
+        answers(route, "{\"tso\":\"1\",\"force-use-larger\":true}", lifted);
+        answers(route, "{\"tso\":\"2000\",\"force-use-larger\":true}", lifted);
     }
 
     @Test
     void idsAreLiftedOnlyWhileAClusterIsRestored() {
-        String page = "POST v1/admin/base-alloc-id";
+        String route = "POST v1/admin/base-alloc-id";
         answers(
-                page,
+                route,
                 "{\"id\":\"9\"}",
                 "403 can only recover alloc id when recovering mark marked");
         answers("POST v1/admin/cluster/markers/snapshot-recovering", "", "200 ");
-        answers(page, "{}", "400 invalid id value");
-        answers(page, "{\"id\":\"x\"}", "400 strconv.ParseUint: parsing \"x\": invalid syntax");
-        answers(page, "{\"id\":\"9\"}", "200 ");
+        answers(route, "{}", "400 invalid id value");
+        answers(route, "{\"id\":\"x\"}", "400 strconv.ParseUint: parsing \"x\": invalid syntax");
+        answers(route, "{\"id\":\"9\"}", "200 ");
         assertEquals(List.of("id 9"), done);
     }
 
@@ -218,15 +225,15 @@ class ToolsEndpointsTest {
 
     @Test
     void requestsAreLimitedAsOperatorsSay() {
-        String page = "POST v1/service-middleware/config/rate-limit";
+        String route = "POST v1/service-middleware/config/rate-limit";
         String version = "GET v2/ms/members/tso";
-        answers(page, "{\"type\":\"path\"}", "400 The path is empty.");
+        answers(route, "{\"type\":\"path\"}", "400 The path is empty.");
         answers(
-                page,
+                route,
                 "{\"type\":\"label\",\"label\":\"SetRateLimitConfig\",\"qps\":1}",
                 "400 This service is in allow list whose config can not be changed.");
         answers(
-                page,
+                route,
                 "{\"type\":\"path\",\"path\":\"/pd/api/v1/admin/cache/regions\","
                         + "\"method\":\"DELETE\",\"qps\":1}",
                 "200 Rate limiter is updated.");
@@ -253,7 +260,7 @@ class ToolsEndpointsTest {
         answers(limited, "", answered);
         answers(version, "", "404 \"not support microservice\"");
         answers(
-                page,
+                route,
                 "{\"type\":\"label\",\"label\":\"DeleteAllRegionCache\",\"qps\":0}",
                 "200 Rate limiter is deleted.");
     }

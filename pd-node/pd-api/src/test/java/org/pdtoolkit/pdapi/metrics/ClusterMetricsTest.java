@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-/** Three stores, of which the third holds nothing, and a region with peers on the first two. */
+/** Uses three stores and one region, which has peers on the first two. */
 class ClusterMetricsTest {
     private static final long GIB = 1L << 30;
 
@@ -96,8 +96,8 @@ class ClusterMetricsTest {
             pd_scheduling_allowance_status{kind="halt-scheduling"} | 0
             pd_scheduler_hot_peers_summary{store="tikv",type="exp-byte-rate-read-leader"} | 0
             """)
-    void dashboardsFindTheStateOfTheCluster(String figure, double value) {
-        assertEquals(value, scrape().get(figure));
+    void dashboardsFindTheStateOfTheCluster(String metric, double value) {
+        assertEquals(value, scrape().get(metric));
     }
 
     @Test
@@ -107,21 +107,21 @@ class ClusterMetricsTest {
         assertTrue(scheduling.scheduling.operators().add(operator));
         cluster.now(4_000);
         report(new Epoch(1, 1), Peer.voter(12, 2));
-        Map<String, Double> figures = scrape();
+        Map<String, Double> metrics = scrape();
         String type = "type=\"balance-leader-scheduler\"";
         for (String event : List.of("start", "create", "finish", "remove")) {
             String name = "pd_schedule_operators_count{" + type + ",event=\"" + event + "\"}";
-            assertEquals(1, figures.get(name), event);
+            assertEquals(1, metrics.get(name), event);
         }
         String took = "pd_schedule_finish_operators_duration_seconds";
-        assertEquals(3, figures.get(took + "_sum{" + type + "}"));
-        assertEquals(0, figures.get(took + "_bucket{" + type + ",le=\"2\"}"));
-        assertEquals(1, figures.get(took + "_bucket{" + type + ",le=\"4\"}"));
+        assertEquals(3, metrics.get(took + "_sum{" + type + "}"));
+        assertEquals(0, metrics.get(took + "_bucket{" + type + ",le=\"2\"}"));
+        assertEquals(1, metrics.get(took + "_bucket{" + type + ",le=\"4\"}"));
         String step = "pd_schedule_finish_operator_steps_duration_seconds_count";
-        assertEquals(1, figures.get(step + "{type=\"TransferLeader\"}"));
+        assertEquals(1, metrics.get(step + "{type=\"TransferLeader\"}"));
         String direction = "pd_scheduler_balance_direction{" + type;
-        assertEquals(1, figures.get(direction + ",store=\"1\",direction=\"out\"}"));
-        assertEquals(1, figures.get(direction + ",store=\"2\",direction=\"in\"}"));
+        assertEquals(1, metrics.get(direction + ",store=\"1\",direction=\"out\"}"));
+        assertEquals(1, metrics.get(direction + ",store=\"2\",direction=\"in\"}"));
     }
 
     @Test
@@ -129,9 +129,9 @@ class ClusterMetricsTest {
         Scatter scatter = scheduling.scheduling.scatter();
         Region region = cluster.regions().get(7);
         assertThrows(OperatorRefused.class, () -> scatter.scatter(region, "", false));
-        Map<String, Double> figures = scrape();
+        Map<String, Double> metrics = scrape();
         String counts = "pd_schedule_scatter_operators_count{type=\"skip\",event=";
-        assertEquals(1, figures.get(counts + "\"not-replicated\"}"));
+        assertEquals(1, metrics.get(counts + "\"not-replicated\"}"));
     }
 
     @Test
@@ -141,12 +141,12 @@ class ClusterMetricsTest {
             cluster.stores().all().forEach(store -> store.heartbeat(store.stats(), cluster.now()));
             scheduling.scheduling.tick(cluster.now(), () -> false);
         }
-        Map<String, Double> figures = scrape();
-        assertTrue(figures.get("pd_checker_event_count{type=\"rule_checker\",name=\"check\"}") > 0);
+        Map<String, Double> metrics = scrape();
+        assertTrue(metrics.get("pd_checker_event_count{type=\"rule_checker\",name=\"check\"}") > 0);
         String scheduler = "{type=\"balance-region-scheduler\",name=\"schedule\"}";
-        assertTrue(figures.get("pd_scheduler_event_count" + scheduler) > 0);
+        assertTrue(metrics.get("pd_scheduler_event_count" + scheduler) > 0);
         assertTrue(
-                figures.keySet().stream()
+                metrics.keySet().stream()
                         .anyMatch(name -> name.startsWith("pd_schedule_target_filter{")));
     }
 

@@ -22,10 +22,10 @@ class ReplicationMetricsTest {
         MetricRegistry metrics = new MetricRegistry();
         ReplicationMetrics.register(
                 metrics, () -> new Progress("x", "zone", status, 4, 1, 0.25), () -> 12);
-        Map<String, Double> figures = MetricText.read(metrics.scrape());
-        assertEquals(number, figures.get("pd_replication_dr_state"));
-        assertEquals(id, figures.get("pd_replication_dr_state_id"));
-        assertEquals(0.25, figures.get("pd_replication_dr_recover_progress"));
-        assertEquals(12, figures.get("pd_replication_dr_tick_total"));
+        Map<String, Double> samples = MetricText.read(metrics.scrape());
+        assertEquals(number, samples.get("pd_replication_dr_state"));
+        assertEquals(id, samples.get("pd_replication_dr_state_id"));
+        assertEquals(0.25, samples.get("pd_replication_dr_recover_progress"));
+        assertEquals(12, samples.get("pd_replication_dr_tick_total"));
     }
 }

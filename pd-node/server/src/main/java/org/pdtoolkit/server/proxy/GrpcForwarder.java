@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
  */
 final class GrpcForwarder extends HandlerRegistry {
     private static final Attributes.Key<Onward> ONWARD =
-            Attributes.Key.create("org.pdtoolkit.server.proxy.onward");
+            Attributes.Key.create("org.pdtoolkit.server.proxy.upstream");
     private static final int PING_SECONDS = 10;
     private static final int PING_TIMEOUT_SECONDS = 3;
 
@@ -61,9 +61,9 @@ final class GrpcForwarder extends HandlerRegistry {
 
             @Override
             public void transportTerminated(Attributes attributes) {
-                Onward onward = attributes == null ? null : attributes.get(ONWARD);
-                if (onward != null) {
-                    onward.close();
+                Onward upstream = attributes == null ? null : attributes.get(ONWARD);
+                if (upstream != null) {
+                    upstream.close();
                 }
             }
         };
@@ -200,9 +200,9 @@ final class GrpcForwarder extends HandlerRegistry {
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
-        ManagedChannel onward = call.getAttributes().get(ONWARD).channel();
+        ManagedChannel upstream = call.getAttributes().get(ONWARD).channel();
         return ForwardedCall.start(
-                call, onward.newCall(call.getMethodDescriptor(), options), headers);
+                call, upstream.newCall(call.getMethodDescriptor(), options), headers);
     }
 
     private static ServerCall.Listener<byte[]> refuse(ServerCall<byte[], byte[]> call) {

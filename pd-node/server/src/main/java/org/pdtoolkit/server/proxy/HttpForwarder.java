@@ -21,6 +21,7 @@ import org.pdtoolkit.net.errors.Reasons;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 
@@ -41,7 +42,7 @@ final class HttpForwarder {
     private final Endpoints endpoints;
     private final ProxySettings.Times times;
     private final ScheduledExecutorService timer;
-    private final MemberHttp members;
+    private final LazyHttpClient members;
 
     /** A response body, either buffered or streamed. */
     private record Body(byte[] whole, Optional<Flow.Publisher<List<ByteBuffer>>> stream) {}
@@ -54,7 +55,7 @@ final class HttpForwarder {
     HttpForwarder(
             Endpoints endpoints,
             ProxySettings.Times times,
-            MemberHttp members,
+            LazyHttpClient members,
             ScheduledExecutorService timer) {
         this.endpoints = endpoints;
         this.times = times;
@@ -136,7 +137,7 @@ final class HttpForwarder {
                 call.method(),
                 call.body().length == 0 ? HttpRequest.BodyPublishers.noBody() : body);
         CompletableFuture<HttpResponse<Body>> exchange =
-                members.client().sendAsync(request.build(), this::body);
+                members.get().sendAsync(request.build(), this::body);
         body.watch(timer, times.write(), () -> exchange.cancel(true));
         return exchange;
     }

@@ -25,6 +25,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.errors.Reasons;
+import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -48,7 +49,7 @@ final class MemberWatch implements AutoCloseable {
     private final ProxySettings settings;
     private final ClusterFile file;
     private final Endpoints endpoints;
-    private final MemberHttp members;
+    private final LazyHttpClient members;
     private final Thread thread = new Thread(this::run, "proxy-members");
     private List<String> peerUrls;
     private List<String> clientUrls;
@@ -66,7 +67,7 @@ final class MemberWatch implements AutoCloseable {
             ProxySettings settings,
             ClusterFile file,
             Endpoints endpoints,
-            MemberHttp members,
+            LazyHttpClient members,
             List<String> peerUrls) {
         this.settings = settings;
         this.file = file;
@@ -82,7 +83,7 @@ final class MemberWatch implements AutoCloseable {
 
     private void run() {
         // Create the HTTP client here rather than on the event loop of the first request.
-        members.client();
+        members.get();
         try {
             while (true) {
                 poll();
@@ -145,7 +146,7 @@ final class MemberWatch implements AutoCloseable {
 
     private Urls askPeer(String url) throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<byte[]>> exchange =
-                members.client()
+                members.get()
                         .sendAsync(
                                 HttpRequest.newBuilder(Outbound.http(url + "/members")).build(),
                                 HttpResponse.BodyHandlers.ofByteArray());

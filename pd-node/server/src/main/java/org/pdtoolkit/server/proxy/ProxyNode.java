@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
+import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.PortContent;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
 /**
@@ -91,7 +95,10 @@ public final class ProxyNode implements AutoCloseable {
                 "pd_proxy_endpoints",
                 "Number of member endpoints that the proxy considers available.",
                 () -> endpoints.available().size());
-        MemberHttp client = new MemberHttp(settings.times().dial(), settings.tls());
+        Optional<SSLContext> tls = settings.tls().map(TlsContexts::calling);
+        LazyHttpClient client =
+                new LazyHttpClient(
+                        settings.times().dial(), builder -> tls.ifPresent(builder::sslContext));
         HttpForwarder http = new HttpForwarder(endpoints, settings.times(), client, timer);
         GrpcForwarder grpc = new GrpcForwarder(endpoints, settings);
         PortContent content =

@@ -60,11 +60,11 @@ public final class ColdStarts implements ColdStart {
         if (!config.initialClusterState().equals(EXISTING)) {
             return discovery.initialCluster();
         }
-        boolean founding =
+        boolean usesRegistry =
                 config.discovery()
                         .filter(settings -> !(settings instanceof DiscoverySettings.Srv))
                         .isPresent();
-        if (founding) {
+        if (usesRegistry) {
             throw new NodeStartException(
                     "discovery URL should not be set when joining existing initial cluster");
         }

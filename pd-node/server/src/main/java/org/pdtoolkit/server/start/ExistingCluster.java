@@ -57,8 +57,8 @@ final class ExistingCluster {
                 return join(cluster);
             } catch (NodeStartException e) {
                 boolean unreached = e.getCause() instanceof IOException;
-                long patience = unreached ? UNREACHED_SECONDS : BEHIND_SECONDS;
-                if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(patience)) {
+                long retrySeconds = unreached ? UNREACHED_SECONDS : BEHIND_SECONDS;
+                if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(retrySeconds)) {
                     throw e;
                 }
                 LOG.debug("cannot join yet, retrying: {}", e.getMessage());

@@ -92,13 +92,13 @@ final class JoinByClientUrl implements ColdStart {
      * Adds this member. Retries while the cluster has only just started, is busy or has no leader.
      */
     private Map<String, List<String>> added(List<String> urls) throws InterruptedException {
-        Deadline patience = Deadline.after(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Deadline deadline = Deadline.after(PATIENCE_SECONDS, TimeUnit.SECONDS);
         try (MemberChannels channels = new MemberChannels(tls)) {
             while (true) {
                 try {
                     return addedNow(channels, urls);
                 } catch (StatusRuntimeException e) {
-                    if (!willPass(e.getStatus()) || patience.isExpired()) {
+                    if (!willPass(e.getStatus()) || deadline.isExpired()) {
                         throw refused(urls, e);
                     }
                     LOG.info("cannot add this member yet, retrying: {}", reason(e.getStatus()));

@@ -142,7 +142,7 @@ public final class ServiceManager {
     /** Notifies systemd that the node is shutting down. */
     public void stopping() {
         stopping = true;
-        send("STOPPING=1", "STATUS=stops");
+        send("STOPPING=1", "STATUS=stopping");
     }
 
     private void watch() {

@@ -90,7 +90,7 @@ class EtcdPagesTest {
         }
     }
 
-    /** As etcd does it: uptime checks send HEAD, and only some of its pages insist on GET. */
+    /** Matches etcd, where only some endpoints require GET. Uptime checks send HEAD. */
     @Test
     void metricsAnswerEveryMethod() throws IOException {
         try (RawHttp http = new RawHttp(cluster.address("pd1"))) {

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.net.support.RawHttp;
 
 /**
- * Replays what was recorded of PD against the pages served so far and compares status, content
- * type, the other recorded fields and the body byte for byte.
+ * Replays requests recorded from PD, and compares the status, the content type, the other recorded
+ * headers and the exact body.
  */
 class GoldenTest {
     private ScriptedCluster cluster;
 
-    /** One recorded request and its answer. */
+    /** A recorded request and its response. */
     private record Case(
             Map<String, String> values, Map<String, String> request, Map<String, String> answer) {
         String get(String key) {
@@ -140,7 +140,10 @@ class GoldenTest {
         }
     }
 
-    /** The recorded PD stood on an etcd 3.5, whose version page names no storage. */
+    /**
+     * Adapts the response to the recording: the recorded PD embeds etcd 3.5, whose /version has no
+     * storage version.
+     */
     private static String recordable(RawHttp.Answer answer) {
         return answer.body().replaceFirst(",\"storage\":\"[^\"]*\"", "");
     }

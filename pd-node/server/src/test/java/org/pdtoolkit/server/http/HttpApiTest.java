@@ -27,7 +27,10 @@ import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
-/** What the recordings do not show: routing without a leader, etcd's pages, malformed requests. */
+/**
+ * Tests what the recordings do not cover: routing without a leader, etcd's endpoints and malformed
+ * requests.
+ */
 class HttpApiTest {
     private static final String REFUSED_NO_LEADER =
             "[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n";
@@ -201,7 +204,7 @@ class HttpApiTest {
                         "");
         assertEquals(500, answer.status());
         assertEquals("[PD:apiutil:ErrRedirectToNotLeader]redirect to not leader\n", answer.body());
-        // The leader itself answers it.
+        // The leader serves such a request itself.
         assertEquals(
                 200,
                 RawHttp.request(

@@ -36,19 +36,21 @@ import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
-/** The HTTP API of some nodes on real ports, their placement layers scripted; pd1 leads. */
+/**
+ * Serves the HTTP API of several nodes on real ports, with scripted placement layers. pd1 is the
+ * leader.
+ */
 public final class ScriptedCluster implements AutoCloseable {
     private static final long BOOTSTRAP_NANOS = 1_700_000_000_123_456_700L;
     private static final long START_SECONDS = 1_700_000_000L;
 
-    /** One node. */
     public static final class Node {
         final ScriptedPlacement placement = new ScriptedPlacement();
         final FixedConsensus consensus = new FixedConsensus();
         public final FixedKv kv = new FixedKv();
         final CompletableFuture<HttpApi> api = new CompletableFuture<>();
         ClientPort port;
-        EtcdEndpoints pages;
+        EtcdEndpoints router;
     }
 
     public final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -56,7 +58,9 @@ public final class ScriptedCluster implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /**
-     * @param names in the order of the members' ids
+     * Starts the nodes.
+     *
+     * @param names the node names, in order of member ID
      */
     public static ScriptedCluster open(String... names) {
         ScriptedCluster cluster = new ScriptedCluster();
@@ -86,12 +90,12 @@ public final class ScriptedCluster implements AutoCloseable {
         NodeMetrics.registerPd(metrics, node.placement, "9.0.0");
         NodeInfo info = new NodeInfo(name, "9.0.0", "c0ffee", "2026-01-02", START_SECONDS);
         HealthChecks checks = new HealthChecks(node.consensus, node.kv, () -> alarms);
-        node.pages = new EtcdEndpoints(checks, metrics);
+        node.router = new EtcdEndpoints(checks, metrics);
         MemberClient client = new MemberClient(Optional.empty());
         return new HttpApi(
                 AccessRules.open(),
                 List.of(
-                        node.pages,
+                        node.router,
                         new MemberEndpoints(
                                 node.placement,
                                 node.placement,
@@ -105,7 +109,7 @@ public final class ScriptedCluster implements AutoCloseable {
                 Optional.of(new PdApi(node.placement, client, name, timer)));
     }
 
-    /** Takes a member out of everyone's list; false when no member has that id. */
+    /** Removes a member from every node's member list. Returns false if no member has that ID. */
     private boolean remove(long id) {
         boolean found = false;
         for (Node node : nodes.values()) {
@@ -122,7 +126,8 @@ public final class ScriptedCluster implements AutoCloseable {
                 (name, node) ->
                         members.add(
                                 new Member(
-                                        // Beyond 2^53 and 2^63.
+                                        // Member IDs above 2^53 and 2^63 test unsigned 64-bit
+                                        // handling.
                                         0x9000_0000_0000_0001L + members.size(),
                                         name,
                                         List.of("http://127.0.0.1:1238" + members.size()),
@@ -156,7 +161,9 @@ public final class ScriptedCluster implements AutoCloseable {
                         });
     }
 
-    /** Makes a member the leader everywhere; an unknown name leaves no member leading. */
+    /**
+     * Makes a member the leader on all nodes. An unknown name leaves the cluster without a leader.
+     */
     void lead(String leader) {
         Optional<Member> member =
                 members().stream().filter(candidate -> candidate.name().equals(leader)).findFirst();
@@ -168,7 +175,7 @@ public final class ScriptedCluster implements AutoCloseable {
                 });
     }
 
-    /** Puts this cluster's values for the placeholders of the recordings. */
+    /** Replaces the placeholders in a recording with this cluster's values. */
     String fill(String recorded) {
         String text =
                 recorded.replace(
@@ -198,7 +205,7 @@ public final class ScriptedCluster implements AutoCloseable {
                 .forEach(
                         node -> {
                             node.port.close();
-                            node.pages.close();
+                            node.router.close();
                         });
         timer.shutdownNow();
     }

@@ -30,7 +30,7 @@ class LineLayoutTest {
                 line(true, false, Level.WARN, "slow", null));
     }
 
-    /** A name from a client must neither begin a new entry nor steer a terminal. */
+    /** Input from a client must not start a new log entry or inject terminal escape sequences. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

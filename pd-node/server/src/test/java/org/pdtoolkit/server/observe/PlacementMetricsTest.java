@@ -29,17 +29,18 @@ import org.pdtoolkit.placement.PlacementEvent.WindowSaved;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
 
-/** The figures that PD's alerts on changes of the leader and on the clock read. */
+/** Tests the metrics that PD's alerts for leader changes and clock problems use. */
 class PlacementMetricsTest {
     private final MetricRegistry metrics = new MetricRegistry();
     private final ScriptedPlacement placement = new ScriptedPlacement();
-    private final PlacementMetrics figures = new PlacementMetrics(metrics, placement, placement);
+    private final PlacementMetrics placementMetrics =
+            new PlacementMetrics(metrics, placement, placement);
 
     private void assertFigure(String line) {
         assertTrue(metrics.scrape().contains("\n" + line + "\n"), metrics.scrape());
     }
 
-    /** changes() sees nothing in a figure that begins with its first event. */
+    /** PromQL's changes() misses the first event of a series that appears only with that event. */
     @Test
     void everyFigureIsThereFromTheBeginning() {
         for (String type : new String[] {"save", "system_time_slow", "err_save_update_ts"}) {
@@ -65,16 +66,16 @@ class PlacementMetricsTest {
                     case "JUMP_BACK" -> new ClockJump(-600, -600);
                     default -> new ClockJump(600, 600);
                 };
-        figures.count(event);
+        placementMetrics.count(event);
         assertFigure("pd_tso_events{group=\"0\",type=\"" + type + "\"} " + count);
     }
 
     @Test
     void aLeaderTellsHowItsLeaseIsKept() {
         assertFalse(metrics.scrape().contains("pd_lease_"), "no leader, no lease");
-        figures.count(new LeaseRenewal(true, 30_000_000, 0, 2_900_000_000L));
-        figures.count(new LeaseRenewal(false, 30_000_000, 1_000_000_000, 1_900_000_000));
-        figures.count(new LeaseRenewal(true, 5_000_000, 1_000_000_000, 2_900_000_000L));
+        placementMetrics.count(new LeaseRenewal(true, 30_000_000, 0, 2_900_000_000L));
+        placementMetrics.count(new LeaseRenewal(false, 30_000_000, 1_000_000_000, 1_900_000_000));
+        placementMetrics.count(new LeaseRenewal(true, 5_000_000, 1_000_000_000, 2_900_000_000L));
         Map<String, Double> held = MetricText.read(metrics.scrape());
         String purpose = "{purpose=\"leader election\"";
         String requests = "pd_lease_keepalive_request_duration_seconds_count" + purpose;
@@ -85,8 +86,8 @@ class PlacementMetricsTest {
         assertEquals(1, held.get(answers));
         double left = held.get("pd_lease_local_ttl_remaining_seconds" + purpose + "}");
         assertTrue(left > 0 && left <= 2.9, "left: " + left);
-        figures.count(new SteppedDown(StepDownReason.LEASE_LOST));
-        figures.count(new SteppedDown(StepDownReason.HAND_OVER));
+        placementMetrics.count(new SteppedDown(StepDownReason.LEASE_LOST));
+        placementMetrics.count(new SteppedDown(StepDownReason.HAND_OVER));
         Map<String, Double> lost = MetricText.read(metrics.scrape());
         assertNull(lost.get("pd_lease_local_ttl_remaining_seconds" + purpose + "}"));
         String ends = "pd_lease_renewal_termination_total" + purpose + ",reason=";
@@ -98,8 +99,8 @@ class PlacementMetricsTest {
     void timestampsIdsAndTheClusterHaveTheirFigures() {
         long now = System.currentTimeMillis();
         placement.timestampSource = count -> now << 18;
-        figures.count(new IdsReserved(2_000));
-        figures.count(new ClusterIdentified(7, true));
+        placementMetrics.count(new IdsReserved(2_000));
+        placementMetrics.count(new ClusterIdentified(7, true));
         Map<String, Double> read = MetricText.read(metrics.scrape());
         assertEquals(now, read.get("pd_cluster_tso{group=\"0\",type=\"tso\"}"));
         double gap = read.get("pd_cluster_tso_gap_millionseconds{group=\"0\"}");
@@ -120,10 +121,10 @@ class PlacementMetricsTest {
         Op.Txn txn = Op.Txn.when(List.of(), List.of(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("b"))));
         kv.txn(txn).join();
         assertEquals("b", store.get("a"));
-        Map<String, Double> figures = MetricText.read(metrics.scrape());
+        Map<String, Double> samples = MetricText.read(metrics.scrape());
         String count = "pd_txn_handle_txns_duration_seconds_count{result=";
-        assertEquals(1, figures.get(count + "\"success\"}"));
-        assertEquals(0, figures.get(count + "\"failed\"}"));
+        assertEquals(1, samples.get(count + "\"success\"}"));
+        assertEquals(0, samples.get(count + "\"failed\"}"));
     }
 
     @Test

@@ -51,7 +51,7 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 
-/** A proxy on a real port, in front of two small servers that play the members. */
+/** Runs a proxy on a real port, in front of two stub members. */
 @Timeout(60)
 class ProxyNodeTest {
     @TempDir private Path directory;
@@ -96,7 +96,7 @@ class ProxyNodeTest {
 
                 @Override
                 public void onError(Throwable failure) {
-                    // The call is over.
+                    // Nothing to do when the call ends.
                 }
 
                 @Override
@@ -324,7 +324,10 @@ class ProxyNodeTest {
         assertEquals(Status.Code.UNAVAILABLE, refused.getStatus().getCode());
     }
 
-    /** A client connects once; when there are members again, it must not be the last to know. */
+    /**
+     * A client keeps its connection, so the proxy must reconnect promptly when the members come
+     * back.
+     */
     @Test
     void membersThatCannotBeReachedAreTriedAgainAfterEachFailureWait() throws Exception {
         ProxySettings.Times usual = ProxySettings.Times.defaults();
@@ -350,7 +353,7 @@ class ProxyNodeTest {
             dead.setReuseAddress(true);
             dead.bind(gone.get(0));
             new Thread(() -> hangUp(dead, attempts), "dead-member").start();
-            // gRPC's own pauses would make this many attempts in ten minutes.
+            // With gRPC's default backoff, this many attempts would take ten minutes.
             while (attempts.get() < 15) {
                 assertThrows(
                         StatusRuntimeException.class,

@@ -28,7 +28,7 @@ class ServiceManagerTest {
 
     private ServiceManager manager;
 
-    /** What a node says of itself, as the test wants it. */
+    /** A node whose state and liveness the test controls. */
     private static final class Node implements ServiceManager.Service {
         volatile String state = "leads";
         volatile boolean alive = true;
@@ -80,7 +80,7 @@ class ServiceManagerTest {
                             "STATUS=leads",
                             "STATUS=follows a?READY=0",
                             "STOPPING=1",
-                            "STATUS=stops"),
+                            "STATUS=stopping"),
                     systemd.heard());
         }
     }
@@ -104,7 +104,7 @@ class ServiceManagerTest {
         }
     }
 
-    /** Discovery and join last as long as the other members take to start. */
+    /** Discovery and joining can take as long as the other members need to start. */
     @Test
     void theWatchdogIsFedWhileTheNodeWaitsForOtherMembers() {
         try (NotifyListener systemd = listen()) {
@@ -119,7 +119,7 @@ class ServiceManagerTest {
         }
     }
 
-    /** A container's systemd may listen at a name that stands in no file system. */
+    /** In a container, systemd may listen on an abstract socket. */
     @Test
     void aNameWithoutAFileWillDo() {
         try (NotifyListener systemd = new NotifyListener("@pd-test-" + UUID.randomUUID())) {

@@ -114,7 +114,9 @@ class DiscoveryProcessTest {
         LocalCluster.await(
                 "second member back", PATIENCE, () -> endpoints.members(clientUrl(2)).isPresent());
         assertTrue(
-                second.output().contains("discovery is ignored: the data dir holds a member"),
+                second.output()
+                        .contains(
+                                "discovery is ignored: the data directory is already initialized"),
                 second.output());
     }
 
@@ -185,7 +187,11 @@ class DiscoveryProcessTest {
             LocalCluster.await(
                     "registration",
                     PATIENCE,
-                    () -> node.output().contains("waiting for the other founders: missing=2 of=3"));
+                    () ->
+                            node.output()
+                                    .contains(
+                                            "waiting for the other initial members to"
+                                                    + " register: missing=2 of=3"));
             assertEquals(0, node.stop(), node.output());
         }
     }

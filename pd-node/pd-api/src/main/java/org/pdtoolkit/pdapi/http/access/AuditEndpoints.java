@@ -1,14 +1,16 @@
 package org.pdtoolkit.pdapi.http.access;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
-import org.pdtoolkit.pdapi.access.AuditLog;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
@@ -18,10 +20,10 @@ public final class AuditEndpoints implements HttpEndpoints {
     private static final String PATH = PdApi.V1 + "/audit";
     private static final int USUAL = 20;
 
-    private final AuditLog log;
+    private final AuditStore store;
 
-    public AuditEndpoints(AuditLog log) {
-        this.log = log;
+    public AuditEndpoints(AuditStore store) {
+        this.store = store;
     }
 
     @Override
@@ -35,9 +37,20 @@ public final class AuditEndpoints implements HttpEndpoints {
         if (before < 1 || limit < 1) {
             return V2Api.done(Replies.message(400, "limit and before must be positive integers"));
         }
-        return log.read(before, (int) Math.min(limit, AuditLog.KEPT_MAX))
-                .thenApply(records -> Replies.tree(200, records))
+        return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX))
+                .thenApply(
+                        records ->
+                                Replies.tree(
+                                        200, records.stream().map(AuditEndpoints::toJson).toList()))
                 .exceptionally(FailureReplies::failed);
+    }
+
+    private static Object toJson(AuditStore.Entry entry) {
+        Map<Object, Object> json = new LinkedHashMap<>();
+        json.put("number", entry.number());
+        entry.json().forEach(json::putIfAbsent);
+        json.put("intact", entry.intact());
+        return json;
     }
 
     private static long number(HttpCall call, String name, long absent) {

@@ -7,6 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pdtoolkit.cluster.access.RateLimit;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
 import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
@@ -23,9 +26,6 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.pdapi.access.Audit;
-import org.pdtoolkit.pdapi.access.GuardSettings;
-import org.pdtoolkit.pdapi.access.GuardSettings.Section;
-import org.pdtoolkit.pdapi.access.Limit;
 import org.pdtoolkit.pdapi.access.RequestGuard;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -81,47 +81,50 @@ public final class GuardEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
 
-        router.behind((call, path, page) -> guarded(router, call, path, page));
+        router.behind((call, path, endpoint) -> guarded(router, call, path, endpoint));
         new ClusterRoutes(router, cluster)
                 .always(
                         "GET",
                         ROOT,
-                        (call, v) -> V2Api.done(Replies.tree(200, guard.settings().json())))
+                        (call, v) -> V2Api.done(Replies.tree(200, guard.settings().toJson())))
                 .always("POST", ROOT, this::configure)
                 .always("POST", ROOT + "/rate-limit", this::limit)
                 .always("POST", ROOT + "/grpc-rate-limit", this::limitCalls);
     }
 
     private CompletionStage<HttpReply> guarded(
-            Router router, HttpCall call, String path, Supplier<CompletionStage<HttpReply>> page) {
+            Router router,
+            HttpCall call,
+            String path,
+            Supplier<CompletionStage<HttpReply>> endpoint) {
         ApiRoute route = ApiRoute.of(call.method(), path).orElse(null);
         if (route == null) {
-            return page.get();
+            return endpoint.get();
         }
         // Always audit the audit switch itself, so that the log shows both ends of a gap.
         Supplier<CompletionStage<HttpReply>> audited =
                 guard.settings().audit() || path.endsWith(ROOT)
-                        ? () -> audit.around(router, call, route, page)
-                        : page;
+                        ? () -> audit.around(router, call, route, endpoint)
+                        : endpoint;
         return route.name().map(name -> limited(name, audited)).orElseGet(audited);
     }
 
     private CompletionStage<HttpReply> limited(
-            String name, Supplier<CompletionStage<HttpReply>> page) {
-        Runnable answered = guard.enter(Section.HTTP, name);
-        if (answered == null) {
+            String name, Supplier<CompletionStage<HttpReply>> endpoint) {
+        Runnable release = guard.enter(Section.HTTP, name);
+        if (release == null) {
             return V2Api.done(Replies.plain(429, "Too Many Requests\n"));
         }
         long began = System.nanoTime();
         try {
-            return page.get()
+            return endpoint.get()
                     .whenComplete(
                             (reply, failure) -> {
-                                answered.run();
+                                release.run();
                                 times.of(name, "HTTP").record(System.nanoTime() - began);
                             });
         } catch (RuntimeException e) {
-            answered.run();
+            release.run();
             throw e;
         }
     }
@@ -148,10 +151,10 @@ public final class GuardEndpoints implements HttpEndpoints {
                 String key = one.getKey();
                 String name = key.substring(key.lastIndexOf('.') + 1);
                 String section = key.contains(".") ? key.substring(0, key.indexOf('.')) : null;
-                if (section != null && !GuardSettings.hasSection(section)) {
+                if (section != null && !ServiceMiddlewareConfig.hasSection(section)) {
                     return refused("config prefix " + section + " not found");
                 }
-                String known = GuardSettings.sectionOf(name);
+                String known = ServiceMiddlewareConfig.sectionOf(name);
                 if (known == null || (section != null && !known.equals(section))) {
                     return refused("config item " + name + " not found");
                 }
@@ -168,7 +171,7 @@ public final class GuardEndpoints implements HttpEndpoints {
         }
         return guard.change(
                         before -> {
-                            GuardSettings after = before;
+                            ServiceMiddlewareConfig after = before;
                             for (Map.Entry<String, Boolean> one : switches.entrySet()) {
                                 after = after.withSwitch(one.getKey(), one.getValue());
                             }
@@ -252,20 +255,23 @@ public final class GuardEndpoints implements HttpEndpoints {
             return refused(e.getMessage());
         }
         Number rate = (Number) body.get("qps");
-        Number atOnce = (Number) body.get("concurrency");
-        if (rate == null && atOnce == null) {
+        Number concurrency = (Number) body.get("concurrency");
+        if (rate == null && concurrency == null) {
             return V2Api.done(text(200, subject + " is not changed."));
         }
         return guard.change(
                         before -> {
-                            Limit limit = before.limits(section).of(name);
+                            RateLimit limit = before.limits(section).of(name);
                             limit = rate == null ? limit : limit.withRate(rate.doubleValue());
-                            limit = atOnce == null ? limit : limit.withAtOnce(atOnce.longValue());
+                            limit =
+                                    concurrency == null
+                                            ? limit
+                                            : limit.withConcurrency(concurrency.longValue());
                             return before.with(section, before.limits(section).with(name, limit));
                         })
                 .thenApply(
                         after -> {
-                            boolean gone = after.limits(section).of(name).none();
+                            boolean gone = after.limits(section).of(name).isUnlimited();
                             return text(200, subject + (gone ? " is deleted." : " is updated."));
                         })
                 .exceptionally(GuardEndpoints::failed);

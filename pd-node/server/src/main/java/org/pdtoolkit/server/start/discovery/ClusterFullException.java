@@ -11,15 +11,15 @@ import org.pdtoolkit.member.start.NodeStartException;
 public final class ClusterFullException extends NodeStartException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Map<String, List<String>> founders;
+    private final transient Map<String, List<String>> initialMembers;
 
-    ClusterFullException(String message, Map<String, List<String>> founders) {
+    ClusterFullException(String message, Map<String, List<String>> initialMembers) {
         super(message);
-        this.founders = founders;
+        this.initialMembers = initialMembers;
     }
 
     /** Returns the peer URLs of the initial members, by name. */
     public Map<String, List<String>> founders() {
-        return founders;
+        return initialMembers;
     }
 }

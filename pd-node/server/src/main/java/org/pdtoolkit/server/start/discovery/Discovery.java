@@ -43,9 +43,9 @@ public final class Discovery {
      * @throws NodeStartException if they cannot be determined
      */
     public List<String> peerUrls() {
-        Map<String, List<String>> founders =
+        Map<String, List<String>> initialMembers =
                 config.discovery().map(this::lookOn).orElseGet(config::initialCluster);
-        return founders.values().stream().flatMap(List::stream).toList();
+        return initialMembers.values().stream().flatMap(List::stream).toList();
     }
 
     /**

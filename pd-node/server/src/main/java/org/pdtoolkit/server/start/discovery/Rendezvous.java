@@ -96,9 +96,9 @@ final class Rendezvous {
                     texts(listing.entries()));
             listing = afterChange(listing);
         }
-        List<Entry> founders = listing.entries().subList(0, size);
-        LOG.info("all initial members have registered: {}", texts(founders));
-        return members(founders);
+        List<Entry> initialMembers = listing.entries().subList(0, size);
+        LOG.info("all initial members have registered: {}", texts(initialMembers));
+        return members(initialMembers);
     }
 
     private Listing afterChange(Listing known) {
@@ -142,8 +142,8 @@ final class Rendezvous {
 
     private void refuseIfTaken(List<Entry> entries, int size) {
         Entry own = self.entry();
-        List<Entry> founders = entries.subList(0, Math.min(size, entries.size()));
-        for (Entry entry : founders) {
+        List<Entry> initialMembers = entries.subList(0, Math.min(size, entries.size()));
+        for (Entry entry : initialMembers) {
             if (entry.id().equals(own.id())) {
                 if (!entry.text().equals(own.text())) {
                     throw refused(
@@ -153,17 +153,17 @@ final class Rendezvous {
                 return;
             }
         }
-        if (founders.size() == size) {
+        if (initialMembers.size() == size) {
             throw new ClusterFullException(
                     "failed to join discovery cluster (discovery: cluster is full): all "
                             + size
                             + " initial members have registered: "
-                            + texts(founders)
+                            + texts(initialMembers)
                             + ". Add this node to the running cluster as a new member instead, or"
                             + " use another token",
-                    members(founders));
+                    members(initialMembers));
         }
-        for (Entry entry : founders) {
+        for (Entry entry : initialMembers) {
             if (members(List.of(entry)).containsKey(self.name())) {
                 throw refused(
                         "discovery: found duplicate name",

@@ -22,6 +22,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.start.discovery.KeysReply.Node;
 
@@ -53,8 +54,8 @@ final class TokenUrlRegistry implements Registry {
     }
 
     private final String url;
-    private final Patience patience;
-    private final HttpClient client;
+    private final Patience timeouts;
+    private final LazyHttpClient client;
 
     /** Whether a registration request got no response and so may have succeeded. */
     private boolean unanswered;
@@ -68,21 +69,21 @@ final class TokenUrlRegistry implements Registry {
         this(url, proxy, Patience.DEFAULT);
     }
 
-    TokenUrlRegistry(URI url, Optional<URI> proxy, Patience patience) {
-        this.patience = patience;
+    TokenUrlRegistry(URI url, Optional<URI> proxy, Patience timeouts) {
+        this.timeouts = timeouts;
         this.url = url.toString().replaceAll("/+$", "");
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .followRedirects(HttpClient.Redirect.NORMAL)
-                        .connectTimeout(CONNECT_TIMEOUT);
-        proxy.ifPresent(
-                p ->
-                        builder.proxy(
-                                ProxySelector.of(
-                                        new InetSocketAddress(
-                                                MemberUrl.of(p.toString()).host(), p.getPort()))));
-        client = builder.build();
+        client =
+                new LazyHttpClient(
+                        CONNECT_TIMEOUT,
+                        builder -> {
+                            builder.followRedirects(HttpClient.Redirect.NORMAL);
+                            proxy.map(TokenUrlRegistry::selector).ifPresent(builder::proxy);
+                        });
+    }
+
+    private static ProxySelector selector(URI proxy) {
+        return ProxySelector.of(
+                new InetSocketAddress(MemberUrl.of(proxy.toString()).host(), proxy.getPort()));
     }
 
     @Override
@@ -116,7 +117,7 @@ final class TokenUrlRegistry implements Registry {
                         .build();
         KeysReply reply;
         try {
-            reply = send(request, patience.answer());
+            reply = send(request, timeouts.answer());
         } catch (RegistryUnavailableException e) {
             unanswered = true;
             throw e;
@@ -142,7 +143,7 @@ final class TokenUrlRegistry implements Registry {
         long begin = System.nanoTime();
         KeysReply reply;
         try {
-            reply = send(request, patience.poll());
+            reply = send(request, timeouts.poll());
         } catch (EmptyAnswerException e) {
             // Servers and load balancers end an idle long poll with an empty response.
             if (System.nanoTime() - begin < POLL_NANOS_MIN) {
@@ -156,13 +157,13 @@ final class TokenUrlRegistry implements Registry {
     }
 
     private KeysReply get(String path) throws RegistryUnavailableException {
-        return send(HttpRequest.newBuilder(Outbound.http(url + path)).build(), patience.answer());
+        return send(HttpRequest.newBuilder(Outbound.http(url + path)).build(), timeouts.answer());
     }
 
     private KeysReply send(HttpRequest request, Duration within)
             throws RegistryUnavailableException {
         CompletableFuture<HttpResponse<InputStream>> exchange =
-                client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+                client.get().sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
         // The HTTP client's own timeout covers only the headers; the body might never arrive.
         CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> giveUp(exchange));

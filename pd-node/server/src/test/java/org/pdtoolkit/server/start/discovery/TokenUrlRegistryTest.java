@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Long polls that end in other ways than with a change. */
+/** Tests long polls that end without a change. */
 @Timeout(60)
 class TokenUrlRegistryTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -77,7 +77,7 @@ class TokenUrlRegistryTest {
         assertDoesNotThrow(() -> registry.awaitChange(7));
     }
 
-    /** Else a server that always answers so would be asked without a pause. */
+    /** Otherwise a server that always sends empty responses would be polled in a tight loop. */
     @Test
     void anEmptyAnswerAtOnceIsTrouble() {
         TokenUrlRegistry registry =
@@ -108,7 +108,7 @@ class TokenUrlRegistryTest {
 
         RegistryUnavailableException trouble =
                 assertThrows(RegistryUnavailableException.class, () -> registry.awaitChange(7));
-        assertTrue(trouble.getMessage().contains("no answer in time"), trouble.getMessage());
+        assertTrue(trouble.getMessage().contains("timed out"), trouble.getMessage());
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.pdtoolkit.pdapi.access;
+package org.pdtoolkit.cluster.access;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,29 +11,30 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * @param audit whether write requests are recorded in the audit log
  */
-public record GuardSettings(boolean audit, Limits http, Limits grpc) {
-    static final GuardSettings STANDARD =
-            new GuardSettings(true, new Limits(true, Map.of()), new Limits(true, Map.of()));
+public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
+    public static final ServiceMiddlewareConfig DEFAULT =
+            new ServiceMiddlewareConfig(
+                    true, new Limits(true, Map.of()), new Limits(true, Map.of()));
 
     private static final String AUDIT = "audit";
     private static final String ENABLE_AUDIT = "enable-audit";
 
     /** The rate limits of one protocol, by service label. */
-    public record Limits(boolean on, Map<String, Limit> byName) {
+    public record Limits(boolean on, Map<String, RateLimit> byName) {
         public Limits {
             byName = Map.copyOf(byName);
         }
 
-        public Limit of(String name) {
-            return byName.getOrDefault(name, Limit.NONE);
+        public RateLimit of(String name) {
+            return byName.getOrDefault(name, RateLimit.NONE);
         }
 
         /**
          * Returns a copy with the limit for {@code name} replaced, or removed if it is unlimited.
          */
-        public Limits with(String name, Limit limit) {
-            Map<String, Limit> changed = new TreeMap<>(byName);
-            if (limit.none()) {
+        public Limits with(String name, RateLimit limit) {
+            Map<String, RateLimit> changed = new TreeMap<>(byName);
+            if (limit.isUnlimited()) {
                 changed.remove(name);
             } else {
                 changed.put(name, limit);
@@ -62,10 +63,10 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return section == Section.HTTP ? http : grpc;
     }
 
-    public GuardSettings with(Section section, Limits limits) {
+    public ServiceMiddlewareConfig with(Section section, Limits limits) {
         return section == Section.HTTP
-                ? new GuardSettings(audit, limits, grpc)
-                : new GuardSettings(audit, http, limits);
+                ? new ServiceMiddlewareConfig(audit, limits, grpc)
+                : new ServiceMiddlewareConfig(audit, http, limits);
     }
 
     /**
@@ -91,16 +92,16 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
     }
 
     /** Returns a copy with a switch set. {@link #sectionOf} must know the name. */
-    public GuardSettings withSwitch(String name, boolean on) {
+    public ServiceMiddlewareConfig withSwitch(String name, boolean on) {
         if (name.equals(ENABLE_AUDIT)) {
-            return new GuardSettings(on, http, grpc);
+            return new ServiceMiddlewareConfig(on, http, grpc);
         }
         Section section = name.equals(Section.HTTP.switchName) ? Section.HTTP : Section.GRPC;
         return with(section, new Limits(on, limits(section).byName()));
     }
 
     /** Encodes the configuration as PD stores and returns it. */
-    public Map<String, Object> json() {
+    public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put(AUDIT, Map.of(ENABLE_AUDIT, String.valueOf(audit)));
         for (Section section : Section.values()) {
@@ -114,11 +115,11 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return json;
     }
 
-    private static Map<String, Object> json(Limit limit) {
+    private static Map<String, Object> json(RateLimit limit) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("QPS", limit.rate());
         json.put("QPSBurst", limit.burst());
-        json.put("ConcurrencyLimit", limit.atOnce());
+        json.put("ConcurrencyLimit", limit.concurrency());
         return json;
     }
 
@@ -126,19 +127,19 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
      * Decodes the stored configuration. An unreadable part gets its default, so that it can be set
      * again.
      */
-    static GuardSettings decoded(Bytes stored) {
+    static ServiceMiddlewareConfig decode(Bytes stored) {
         Map<?, ?> json;
         try {
             json = object(JsonTree.parse(stored));
         } catch (IllegalArgumentException e) {
-            return STANDARD;
+            return DEFAULT;
         }
-        GuardSettings settings =
-                new GuardSettings(
-                        on(object(json.get(AUDIT)), ENABLE_AUDIT), STANDARD.http, STANDARD.grpc);
+        ServiceMiddlewareConfig settings =
+                new ServiceMiddlewareConfig(
+                        on(object(json.get(AUDIT)), ENABLE_AUDIT), DEFAULT.http, DEFAULT.grpc);
         for (Section section : Section.values()) {
             Map<?, ?> shown = object(json.get(section.text));
-            Map<String, Limit> byName = new TreeMap<>();
+            Map<String, RateLimit> byName = new TreeMap<>();
             object(shown.get(section.limits))
                     .forEach((name, limit) -> byName.put((String) name, limit(object(limit))));
             settings = settings.with(section, new Limits(on(shown, section.switchName), byName));
@@ -154,10 +155,10 @@ public record GuardSettings(boolean audit, Limits http, Limits grpc) {
         return !"false".equals(section.get(name));
     }
 
-    private static Limit limit(Map<?, ?> json) {
-        return Limit.NONE
+    private static RateLimit limit(Map<?, ?> json) {
+        return RateLimit.NONE
                 .withRate(nonNegative(json.get("QPS")))
-                .withAtOnce((long) nonNegative(json.get("ConcurrencyLimit")));
+                .withConcurrency((long) nonNegative(json.get("ConcurrencyLimit")));
     }
 
     private static double nonNegative(Object json) {

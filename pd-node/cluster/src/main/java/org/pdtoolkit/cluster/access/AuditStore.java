@@ -1,0 +1,255 @@
+package org.pdtoolkit.cluster.access;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.JsonTree;
+
+/**
+ * Stores the most recent audit records as a hash chain in the replicated store.
+ *
+ * <p>Each record contains the SHA-256 of its predecessor, and {@link KeyPath#AUDIT_HEAD} holds the
+ * number and hash of the last. An edited or deleted record is therefore detected, unless all later
+ * records were rewritten too.
+ *
+ * <p>Appends deliberately bypass the leader guard of {@link org.pdtoolkit.placement.PdKv}: any
+ * member must be able to append, for example a leader that has just transferred its leadership. A
+ * comparison on the head orders concurrent appends.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class AuditStore {
+    /** The number of records that can be read back. */
+    public static final int KEPT_MAX = 2_000;
+
+    /** Extra records to keep, so that pruning during a read does not look like tampering. */
+    private static final int SPARE = 100;
+
+    private static final Pattern NUMBER =
+            Pattern.compile(Pattern.quote(KeyPath.AUDIT_LOG) + "00([0-9]{18})$");
+    private static final String PREVIOUS = "previous_hash";
+
+    private final ReplicatedKv kv;
+    private final Function<String, Bytes> keys;
+    private final Executor executor;
+
+    /**
+     * A record as it was read back.
+     *
+     * @param json the stored JSON object, untyped because it may have been edited; empty if the
+     *     record is missing or unparsable
+     * @param intact whether its hash matches the one in its successor, or in the head
+     */
+    public record Entry(long number, Map<?, ?> json, boolean intact) {}
+
+    private record Head(long number, String hash, long revision) {
+        static Head of(KeyValue stored) {
+            if (stored == null) {
+                return new Head(0, "", 0);
+            }
+            String[] words = stored.value().toUtf8().split(" ", 2);
+            boolean valid = words.length == 2 && words[0].matches("[0-9]{1,18}");
+            return new Head(
+                    valid ? Long.parseLong(words[0]) : 0,
+                    valid ? words[1] : "",
+                    stored.modRevision());
+        }
+    }
+
+    /**
+     * Creates a store.
+     *
+     * @param keys converts a {@link KeyPath} path to its key
+     * @param executor parses and verifies the records that are read
+     */
+    public AuditStore(ReplicatedKv kv, Function<String, Bytes> keys, Executor executor) {
+        this.kv = kv;
+        this.keys = keys;
+        this.executor = executor;
+    }
+
+    /** Returns whether the storage quota leaves room for the record. */
+    public boolean hasSpace(AuditRecord record) {
+        try {
+            kv.requireSpace(Op.Put.of(key(0), JsonTree.encode(record.toJson())));
+            return true;
+        } catch (KvException full) {
+            return false;
+        }
+    }
+
+    /**
+     * Prepares the append of a record.
+     *
+     * @param missed how many records were dropped since the last one that was stored
+     */
+    public Append newAppend(AuditRecord record, long missed) {
+        return new Append(record, missed);
+    }
+
+    /** An append that can be retried without storing its record twice. */
+    public final class Append {
+        private final AuditRecord record;
+        private final long missed;
+
+        /** The transaction whose outcome is unknown, if any. A retry resends it unchanged. */
+        private Op.Txn sent;
+
+        private Bytes value;
+
+        private Append(AuditRecord record, long missed) {
+            this.record = record;
+            this.missed = missed;
+        }
+
+        /**
+         * Makes one attempt. Attempts must not overlap.
+         *
+         * @return true if the record is stored, false if the caller should retry; never fails
+         */
+        public CompletableFuture<Boolean> attempt() {
+            CompletableFuture<Op.Txn> next =
+                    sent != null
+                            ? CompletableFuture.completedFuture(sent)
+                            : head().thenApply(this::transaction);
+            return next.thenCompose(kv::txn)
+                    .handle((result, failure) -> failure == null && isStored(result));
+        }
+
+        private Op.Txn transaction(Head head) {
+            long number = head.number() + 1;
+            value = encode(head.hash());
+            sent =
+                    new Op.Txn(
+                            List.of(Compare.modRevision(headKey(), head.revision())),
+                            List.of(
+                                    Op.Put.of(key(number), value),
+                                    Op.Put.of(headKey(), Bytes.utf8(number + " " + hash(value))),
+                                    Op.Delete.of(key(Math.max(0, number - KEPT_MAX - SPARE)))),
+                            List.of(Op.Range.of(key(number))));
+            return sent;
+        }
+
+        private Bytes encode(String previousHash) {
+            Map<String, Object> json = record.toJson();
+            json.put("missed", missed);
+            json.put(PREVIOUS, previousHash);
+            return JsonTree.encode(json);
+        }
+
+        private boolean isStored(OpResult.Txn result) {
+            sent = null;
+            if (result.succeeded()) {
+                return true;
+            }
+            // An earlier attempt may have succeeded although its response was lost.
+            KeyValue existing = ((OpResult.Range) result.responses().get(0)).first();
+            return existing != null && existing.value().equals(value);
+        }
+    }
+
+    /** Returns up to {@code limit} records with numbers below {@code before}, newest first. */
+    public CompletableFuture<List<Entry>> read(long before, int limit) {
+        return head().thenCompose(head -> read(head, before, limit));
+    }
+
+    private CompletableFuture<List<Entry>> read(Head head, long before, int limit) {
+        long newest = Math.min(head.number(), before - 1);
+        long oldest = 1 + Math.max(0, Math.max(newest - limit, head.number() - KEPT_MAX));
+        return records(oldest, newest + 2)
+                .thenApplyAsync(found -> verify(found, head, newest, oldest), executor);
+    }
+
+    private static List<Entry> verify(Map<Long, Bytes> found, Head head, long newest, long oldest) {
+        List<Entry> entries = new ArrayList<>();
+        Object expected =
+                newest == head.number() ? head.hash() : decode(found.get(newest + 1)).get(PREVIOUS);
+        for (long number = newest; number >= oldest; number--) {
+            Bytes value = found.get(number);
+            Map<?, ?> json = decode(value);
+            entries.add(new Entry(number, json, value != null && hash(value).equals(expected)));
+            expected = json.get(PREVIOUS);
+        }
+        return entries;
+    }
+
+    private static Map<?, ?> decode(Bytes value) {
+        try {
+            return value != null && JsonTree.parse(value) instanceof Map<?, ?> json
+                    ? json
+                    : Map.of();
+        } catch (IllegalArgumentException notJson) {
+            return Map.of();
+        }
+    }
+
+    /**
+     * Reads the head. If it is missing or invalid, uses the number of the last record, so that no
+     * record is ever overwritten.
+     */
+    private CompletableFuture<Head> head() {
+        return kv.range(Op.Range.of(headKey()))
+                .thenApply(found -> Head.of(found.first()))
+                .thenCompose(
+                        head ->
+                                head.number() > 0
+                                        ? CompletableFuture.completedFuture(head)
+                                        : recover(head));
+    }
+
+    private CompletableFuture<Head> recover(Head lost) {
+        return records(1, Long.MAX_VALUE)
+                .thenApply(all -> new Head(all.isEmpty() ? 0 : all.lastKey(), "", lost.revision()));
+    }
+
+    private CompletableFuture<TreeMap<Long, Bytes>> records(long from, long until) {
+        return kv.range(Op.Range.of(new KeyRange(key(from), key(until))))
+                .thenApply(AuditStore::byNumber);
+    }
+
+    private static TreeMap<Long, Bytes> byNumber(OpResult.Range found) {
+        TreeMap<Long, Bytes> records = new TreeMap<>();
+        for (KeyValue pair : found.pairs()) {
+            Matcher key = NUMBER.matcher(pair.key().toUtf8());
+            if (key.find()) {
+                records.put(Long.parseLong(key.group(1)), pair.value());
+            }
+        }
+        return records;
+    }
+
+    private Bytes headKey() {
+        return keys.apply(KeyPath.AUDIT_HEAD);
+    }
+
+    private Bytes key(long number) {
+        return keys.apply(KeyPath.auditEntryPath(number));
+    }
+
+    private static String hash(Bytes value) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(value.toArray()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JDK does not provide SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package org.pdtoolkit.cluster.record;
+
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
+
+/**
+ * Lists and deletes the stored records that the leader could not load.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class InvalidRecords {
+    private final PdScheduling scheduling;
+
+    /** The outcome of {@link #delete}. */
+    public enum Deletion {
+        DELETED,
+        NOT_INVALID,
+        NOT_DELETABLE
+    }
+
+    public InvalidRecords(PdScheduling scheduling) {
+        this.scheduling = scheduling;
+    }
+
+    /** Returns the invalid records. Fails unless this member leads a bootstrapped cluster. */
+    public CompletableFuture<Collection<InvalidRecord>> list() {
+        return scheduling.ask(state -> state.cluster().failures().invalidRecords());
+    }
+
+    /**
+     * Returns whether {@link #delete} may delete this record. Deleting the configuration would
+     * reset its valid settings too, and deleting the cluster record would allow a second bootstrap.
+     * Records that scheduling does not load have their own API.
+     */
+    public boolean isDeletable(String path) {
+        return !path.equals(KeyPath.CONFIG)
+                && !path.equals(KeyPath.CLUSTER)
+                && scheduling.records().get(path) != null;
+    }
+
+    /** Deletes a record if it is invalid and {@linkplain #isDeletable deletable}. */
+    public CompletableFuture<Deletion> delete(String path) {
+        return scheduling.change(state -> delete(state, path));
+    }
+
+    private Change<Deletion> delete(Scheduling state, String path) {
+        if (!state.cluster().failures().isInvalid(path)) {
+            return Change.none(Deletion.NOT_INVALID);
+        }
+        return isDeletable(path)
+                ? new Change.Writes().delete(path).answer(Deletion.DELETED)
+                : Change.none(Deletion.NOT_DELETABLE);
+    }
+}
