@@ -177,7 +177,8 @@ public final class Main {
                     .warn(
                             "starting as a proxy because of --discovery-fallback: {}",
                             full.getMessage());
-            List<String> peers = full.founders().values().stream().flatMap(List::stream).toList();
+            List<String> peers =
+                    full.initialMembers().values().stream().flatMap(List::stream).toList();
             return ProxyLauncher.start(config, () -> peers);
         }
     }

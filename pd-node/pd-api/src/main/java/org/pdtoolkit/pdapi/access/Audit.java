@@ -128,13 +128,13 @@ public final class Audit {
                     removal
                             ? store(0, "begun", List.of())
                             : CompletableFuture.completedFuture(null);
-            CompletionStage<HttpReply> answer =
+            CompletionStage<HttpReply> response =
                     begun.thenCompose(stored -> readSubject())
                             .thenAccept(state -> before = state)
                             .thenComposeAsync(read -> endpoint.get(), endpointExecutor());
-            return answer.exceptionally(FailureReplies::failed)
+            return response.exceptionally(FailureReplies::failed)
                     .thenCompose(this::finish)
-                    .handle((stored, failure) -> answer)
+                    .handle((stored, failure) -> response)
                     .thenCompose(same -> same);
         }
 

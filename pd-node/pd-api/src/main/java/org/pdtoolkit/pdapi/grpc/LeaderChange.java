@@ -28,7 +28,7 @@ public final class LeaderChange {
     /** Whether a leader has been known since the last wait began. */
     private boolean led;
 
-    private CompletableFuture<Void> over = NONE;
+    private CompletableFuture<Void> pending = NONE;
 
     /**
      * Creates an instance with the default wait.
@@ -51,10 +51,10 @@ public final class LeaderChange {
             found();
         } else if (led) {
             led = false;
-            over = new CompletableFuture<>();
+            pending = new CompletableFuture<>();
             end(wait);
         }
-        return over;
+        return pending;
     }
 
     /** Releases the waiting requests if a leader is now known. */
@@ -73,9 +73,9 @@ public final class LeaderChange {
 
     private void found() {
         led = true;
-        if (!over.isDone()) {
+        if (!pending.isDone()) {
             end(Duration.ZERO);
-            over = NONE;
+            pending = NONE;
         }
     }
 
@@ -84,12 +84,12 @@ public final class LeaderChange {
      * lease.
      */
     private void end(Duration delay) {
-        CompletableFuture<Void> waiting = over;
+        CompletableFuture<Void> waiting = pending;
         try {
             timer.schedule(() -> waiting.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
             // The client port is closed before the timer, so the waiting calls are already closed.
-            over = NONE;
+            pending = NONE;
         }
     }
 }

@@ -56,13 +56,13 @@ public final class ClusterRoutes {
                 method,
                 PdApi.V1 + path,
                 (call, variables) -> {
-                    CompletionStage<HttpReply> answer;
+                    CompletionStage<HttpReply> response;
                     try {
-                        answer = endpoint.answer(call, variables);
+                        response = endpoint.answer(call, variables);
                     } catch (RuntimeException e) {
-                        answer = CompletableFuture.failedFuture(e);
+                        response = CompletableFuture.failedFuture(e);
                     }
-                    return answer.exceptionally(ClusterRoutes::failed);
+                    return response.exceptionally(ClusterRoutes::failed);
                 });
         return this;
     }

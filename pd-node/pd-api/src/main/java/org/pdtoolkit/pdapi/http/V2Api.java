@@ -45,13 +45,13 @@ public final class V2Api {
      * Runs a handler and converts its synchronous or asynchronous failure into an error response.
      */
     public static CompletionStage<HttpReply> answer(Supplier<CompletionStage<HttpReply>> call) {
-        CompletionStage<HttpReply> answer;
+        CompletionStage<HttpReply> response;
         try {
-            answer = call.get();
+            response = call.get();
         } catch (Refusal | PlacementException refused) {
             return done(failed(refused));
         }
-        return answer.exceptionally(V2Api::failed);
+        return response.exceptionally(V2Api::failed);
     }
 
     /** Wraps an endpoint so that it fails until the cluster is bootstrapped. */

@@ -57,13 +57,13 @@ public final class MeasuredKv implements ReplicatedKv {
     @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
         long begin = System.nanoTime();
-        CompletableFuture<OpResult.Txn> answer = kv.txn(txn);
+        CompletableFuture<OpResult.Txn> response = kv.txn(txn);
         var unused =
-                answer.whenComplete(
+                response.whenComplete(
                         (result, failure) ->
                                 (failure == null ? successes : failures)
                                         .record(System.nanoTime() - begin));
-        return answer;
+        return response;
     }
 
     @Override

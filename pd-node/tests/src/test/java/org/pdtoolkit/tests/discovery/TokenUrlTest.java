@@ -61,7 +61,7 @@ class TokenUrlTest {
         ClusterFullException full =
                 assertThrows(ClusterFullException.class, () -> asker.ask("m4", PORT + 4));
         assertTrue(full.getMessage().contains("(discovery: cluster is full)"), full.getMessage());
-        assertEquals(expected, full.founders());
+        assertEquals(expected, full.initialMembers());
         assertEquals(3, registry.texts("t").size());
     }
 

@@ -245,16 +245,16 @@ public final class MemberEndpoints implements HttpEndpoints {
 
     /** Pings the client URLs of a member in order, and returns whether any responds. */
     private CompletableFuture<Boolean> answers(Member member) {
-        CompletableFuture<Boolean> answer = CompletableFuture.completedFuture(false);
+        CompletableFuture<Boolean> response = CompletableFuture.completedFuture(false);
         for (String url : member.clientUrls()) {
-            answer =
-                    answer.thenCompose(
+            response =
+                    response.thenCompose(
                             answered ->
                                     answered
                                             ? CompletableFuture.completedFuture(true)
                                             : client.ping(member.name(), url));
         }
-        return answer;
+        return response;
     }
 
     private static void write(JsonGenerator json, Member member, boolean healthy)

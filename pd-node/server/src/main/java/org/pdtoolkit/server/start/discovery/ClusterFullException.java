@@ -19,7 +19,7 @@ public final class ClusterFullException extends NodeStartException {
     }
 
     /** Returns the peer URLs of the initial members, by name. */
-    public Map<String, List<String>> founders() {
+    public Map<String, List<String>> initialMembers() {
         return initialMembers;
     }
 }

@@ -112,9 +112,9 @@ final class Rendezvous {
     private <T> T answer(Question<T> question) {
         while (true) {
             try {
-                T answer = question.ask();
+                T response = question.ask();
                 backoff.success();
-                return answer;
+                return response;
             } catch (RegistryUnavailableException e) {
                 backoff.failure(e);
             }

@@ -37,14 +37,14 @@ record SrvRecord(String target, int port) {
         String name = "_" + service + "._tcp." + domain.getPath().substring(1);
         InitialDirContext dns = new InitialDirContext(environment);
         try {
-            Attribute answer =
+            Attribute response =
                     dns.getAttributes(new CompositeName().add(name), new String[] {"SRV"})
                             .get("SRV");
-            if (answer == null) {
+            if (response == null) {
                 throw new NamingException("no such record: " + name);
             }
             List<SrvRecord> records = new ArrayList<>();
-            NamingEnumeration<?> texts = answer.getAll();
+            NamingEnumeration<?> texts = response.getAll();
             while (texts.hasMore()) {
                 records.add(parse(texts.next().toString()));
             }
