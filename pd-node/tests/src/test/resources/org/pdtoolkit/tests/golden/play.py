@@ -136,6 +136,11 @@ def play_http(job, shared):
             super().seed()
             wait_until(self.schedulers_run, APPLY_TIMEOUT)
 
+        def _keep_alive(self):
+            # A store heartbeat advances unsafe recovery, and the recording saw none during it.
+            if scenario.name != "unsafe-write":
+                super()._keep_alive()
+
         def schedulers_run(self):
             return "scheduler" in self.servers.http("pd1", "GET", "/pd/api/v1/schedulers")[2]
 
