@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Kind of token that users get.
+ * The parsed {@code auth-token} option: the type of token issued to authenticated users.
  *
- * @param signMethod of signed tokens (RS256, ES256, EdDSA …); empty for simple ones
- * @param publicKey PEM file
- * @param privateKey PEM file, or the bytes themselves for HMAC
- * @param ttlMillis of signed tokens
+ * @param signMethod the JWT signing algorithm, such as RS256, ES256 or EdDSA; empty for simple
+ *     tokens
+ * @param publicKey the PEM file of the public key
+ * @param privateKey the PEM file of the private key; for HMAC, a file with the raw secret
+ * @param ttlMillis the lifetime of a JWT
  */
 public record AuthToken(
         String signMethod, Optional<Path> publicKey, Optional<Path> privateKey, long ttlMillis) {
@@ -22,16 +23,19 @@ public record AuthToken(
         return !signMethod.isEmpty();
     }
 
-    /** Values that have passed {@link #parse}. */
+    /** Parses a value that {@link #parse} has already validated. */
     static AuthToken of(String text) {
         try {
             return parse(text);
         } catch (ConfigValueException e) {
-            throw new IllegalStateException("unchecked auth-token", e);
+            throw new IllegalStateException("auth-token was not validated", e);
         }
     }
 
-    /** Reads a kind, then options after commas. Unknown options mean nothing, as in etcd. */
+    /**
+     * Parses a token type followed by comma-separated options. Ignores unknown options, as etcd
+     * does.
+     */
     static AuthToken parse(String text) throws ConfigValueException {
         String[] parts = text.split(",", -1);
         Map<String, String> options = new LinkedHashMap<>();

@@ -1,29 +1,32 @@
 package org.pdtoolkit.config;
 
 /**
- * What auto-compaction keeps.
+ * The amount of history that auto-compaction retains.
  *
- * @param mode what is counted
- * @param retention milliseconds or revisions; 0 means that nothing is compacted
+ * @param mode whether the retention is a duration or a number of revisions
+ * @param retention milliseconds or revisions; 0 disables auto-compaction
  */
 public record AutoCompaction(Mode mode, long retention) {
 
-    /** What the retention counts. */
+    /** The unit of the retention: time or revisions. */
     public enum Mode {
         PERIODIC,
         REVISION
     }
 
-    /** Values that have passed {@link #parse}. */
+    /** Parses values that {@link #parse} has already validated. */
     static AutoCompaction of(String mode, String retention) {
         try {
             return parse(mode, retention);
         } catch (ConfigValueException e) {
-            throw new IllegalStateException("unchecked auto-compaction", e);
+            throw new IllegalStateException("the auto-compaction options were not validated", e);
         }
     }
 
-    /** As in etcd a duration counts, too: as so many revisions as it has nanoseconds. */
+    /**
+     * Parses a number of revisions. Like etcd, also accepts a duration and uses its nanoseconds as
+     * the number.
+     */
     private static long revisions(String retention) throws ConfigValueException {
         try {
             return ConfigDuration.isWholeNumber(retention)
@@ -37,7 +40,10 @@ public record AutoCompaction(Mode mode, long retention) {
         }
     }
 
-    /** Texts as in etcd, whose tests compare them. A bare number of a period counts hours. */
+    /**
+     * Parses the mode and the retention. In periodic mode, a number without a unit means hours. The
+     * error messages are etcd's, because etcd's tests compare them.
+     */
     static AutoCompaction parse(String mode, String retention) throws ConfigValueException {
         switch (mode) {
             case "periodic":

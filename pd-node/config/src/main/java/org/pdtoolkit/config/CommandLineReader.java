@@ -1,9 +1,7 @@
 package org.pdtoolkit.config;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine;
@@ -11,33 +9,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Splits a command line into flags and their texts; the texts are judged later, all at once. */
+/**
+ * Splits a command line into flags and their raw values. {@link ConfigLoader} validates the values
+ * later, so that all problems are reported together.
+ */
 final class CommandLineReader {
     static final String EXPERIMENTAL = "experimental-";
 
     /**
-     * What a command line says.
+     * A parsed command line.
      *
-     * @param help whether help was asked for
-     * @param version whether the version was asked for
-     * @param settings texts of rows
-     * @param foreign text by spelling of PD or etcd's flag that has no row
-     * @param problems what cannot be understood
+     * @param help whether {@code --help} was given
+     * @param version whether {@code --version} was given
+     * @param settings the raw values of the flags
+     * @param problems the syntax errors and unknown flags
      */
-    record Flags(
-            boolean help,
-            boolean version,
-            SourceTexts settings,
-            Map<String, String> foreign,
-            List<String> problems) {}
+    record Flags(boolean help, boolean version, ConfigLayer settings, List<String> problems) {}
 
     private CommandLineReader() {}
 
     static Flags read(String[] args) {
         CommandLine parser = parser(String.join(" ", args));
         ParseResult result = parser.parseArgs(normalise(args));
-        SourceTexts settings = new SourceTexts();
-        Map<String, String> foreign = new LinkedHashMap<>();
+        ConfigLayer settings = new ConfigLayer();
+
         List<String> problems = new ArrayList<>();
         for (OptionSpec option : result.matchedOptions()) {
             if (option.usageHelp() || option.versionHelp()) {
@@ -45,39 +40,38 @@ final class CommandLineReader {
             }
             Object value = option.getValue();
             String text = value == null ? "" : value.toString();
-            if (!(option.userObject() instanceof ConfigKey<?> row)) {
-                foreign.put(option.longestName().substring(2), text);
+            if (!(option.userObject() instanceof ConfigKey<?> key)) {
+                settings.addUnimplemented(option.longestName().substring(2), text);
                 continue;
             }
-            settings.add(row, text, option.longestName());
+            settings.add(key, text, option.longestName());
         }
         problems.addAll(unknown(result.unmatched()));
         result.errors().forEach(error -> problems.add(plain(error.getMessage())));
         return new Flags(
-                result.isUsageHelpRequested(),
-                result.isVersionHelpRequested(),
-                settings,
-                foreign,
-                problems);
+                result.isUsageHelpRequested(), result.isVersionHelpRequested(), settings, problems);
     }
 
-    /** Knows the flags that occur in this line: to describe all of them slows every start down. */
+    /**
+     * Builds a parser for only the flags that occur in the command line, because declaring every
+     * flag slows down start-up.
+     */
     private static CommandLine parser(String line) {
         CommandSpec spec = CommandSpec.create().name("pd-node");
-        // Every spelling is an option of its own, so that contradicting aliases can be told.
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        // Declare each alias as a separate option, so that conflicting aliases can be reported.
+        for (ConfigKey<?> key : ConfigSchema.rows()) {
             List<String> names = new ArrayList<>();
-            names.add("--" + row.name());
-            if (row.letter() != 0) {
-                names.add("-" + row.letter());
+            names.add("--" + key.name());
+            if (key.letter() != 0) {
+                names.add("-" + key.letter());
             }
-            if (row.letter() != 0 || line.contains(row.name())) {
-                spec.addOption(option(names, row.isSwitch()).userObject(row).build());
+            if (key.letter() != 0 || line.contains(key.name())) {
+                spec.addOption(option(names, key.isSwitch()).userObject(key).build());
             }
-            for (String alias : line.contains(EXPERIMENTAL) ? row.etcdSpellings() : row.aliases()) {
-                if (!alias.equals(row.name()) && line.contains(alias)) {
+            for (String alias : line.contains(EXPERIMENTAL) ? key.etcdSpellings() : key.aliases()) {
+                if (!alias.equals(key.name()) && line.contains(alias)) {
                     spec.addOption(
-                            option(List.of("--" + alias), row.isSwitch()).userObject(row).build());
+                            option(List.of("--" + alias), key.isSwitch()).userObject(key).build());
                 }
             }
         }
@@ -102,7 +96,7 @@ final class CommandLineReader {
                 .unmatchedArgumentsAllowed(true)
                 .unmatchedOptionsArePositionalParams(false)
                 .overwrittenOptionsAllowed(true);
-        // An argument that starts with @ is a value like any other, not a file to read flags from.
+        // Treat an argument that starts with @ as an ordinary value, not as an argument file.
         return new CommandLine(spec).setExpandAtFiles(false);
     }
 
@@ -112,7 +106,10 @@ final class CommandLineReader {
         return isSwitch ? builder.arity("0..1").fallbackValue("true") : builder.arity("1");
     }
 
-    /** Go's flag package also takes long flags behind one dash, so etcd's command lines do. */
+    /**
+     * Rewrites {@code -flag} to {@code --flag}. Go's flag package accepts both, so etcd command
+     * lines use both.
+     */
     private static String[] normalise(String[] args) {
         String[] normalised = args.clone();
         for (int i = 0; i < normalised.length; i++) {
@@ -140,7 +137,7 @@ final class CommandLineReader {
         boolean afterFlag = false;
         for (String word : words) {
             boolean isFlag = word.startsWith("-");
-            // A word behind an unknown flag is most likely its value: one mistake, one message.
+            // A word after an unknown flag is probably its value; do not report it separately.
             if (isFlag || !afterFlag) {
                 problems.add(unknown(word));
             }
@@ -151,23 +148,28 @@ final class CommandLineReader {
 
     private static String unknown(String word) {
         if (!word.startsWith("-")) {
-            return "unexpected argument \"" + word + "\"; every setting is a flag";
+            return "unexpected argument \""
+                    + word
+                    + "\"; pd-node accepts only flags, such as --name pd1";
         }
         int equals = word.indexOf('=');
         String flag = equals < 0 ? word : word.substring(0, equals);
         Set<String> known = new TreeSet<>();
         ConfigSchema.rows()
                 .forEach(
-                        row -> {
-                            known.add("--" + row.name());
-                            row.aliases().forEach(alias -> known.add("--" + alias));
+                        key -> {
+                            known.add("--" + key.name());
+                            key.aliases().forEach(alias -> known.add("--" + alias));
                         });
         known.add("--help");
         known.add("--version");
         return "unknown flag " + flag + Suggestion.of(flag, known);
     }
 
-    /** The parser's own words without the name that it gives to an unnamed parameter. */
+    /**
+     * Returns the first line of picocli's message, without its placeholder for an unnamed
+     * parameter.
+     */
     private static String plain(String message) {
         return message.lines().findFirst().orElse("").replace(" (PARAM)", "");
     }

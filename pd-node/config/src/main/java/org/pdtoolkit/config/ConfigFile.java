@@ -15,22 +15,23 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads a TOML or YAML file into dotted keys and their values, which are validated later, all at
- * once. PD's files are TOML, etcd's are YAML.
+ * Reads a configuration file, in TOML (PD) or YAML (etcd), into dotted keys and raw values. The
+ * values are validated later.
  */
 public final class ConfigFile {
-    /** A file of this size is no configuration; do not read it into memory. */
+    /** The maximum file size, which prevents loading an unrelated large file into memory. */
     public static final long FILE_BYTES_MAX = 1 << 20;
 
-    /** No setting nests deeper. */
+    /** The maximum nesting depth of a setting's value. */
     private static final int VALUE_DEPTH_MAX = 4;
 
     private ConfigFile() {}
 
     /**
-     * Dotted keys in the order of the file.
+     * Returns the values by dotted key, in file order.
      *
-     * @throws ConfigValueException if the file cannot be read or is neither; the message names it
+     * @throws ConfigValueException if the file cannot be read or parsed; the message includes the
+     *     path
      */
     static Map<String, JsonNode> read(Path file) throws ConfigValueException {
         JsonNode root;
@@ -51,7 +52,7 @@ public final class ConfigFile {
                     "configuration file "
                             + file
                             + where
-                            + (isYaml(file) ? " is not YAML: " : " is not TOML: ")
+                            + (isYaml(file) ? " is not valid YAML: " : " is not valid TOML: ")
                             + e.getOriginalMessage());
         } catch (CharacterCodingException e) {
             throw new ConfigValueException("configuration file " + file + " is not UTF-8 text");
@@ -63,7 +64,7 @@ public final class ConfigFile {
         return values;
     }
 
-    /** By its name, as etcd's files are called; JSON is YAML too. */
+    /** Returns whether the file extension denotes YAML. JSON is a subset of YAML. */
     static boolean isYaml(Path file) {
         return file.toString().toLowerCase(Locale.ROOT).matches(".*\\.(ya?ml|json)");
     }

@@ -9,18 +9,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One row of the {@link ConfigSchema}: everything that parsing, checking, help and manual need to
- * know about a key. Immutable.
+ * The definition of one option in {@link ConfigSchema}: its names, type, default and description.
+ * Parsing, validation, help and man pages all use this definition. Immutable.
  *
- * @param <T> type of the parsed value
+ * @param <T> the type of the parsed value
  */
 public final class ConfigKey<T> {
 
-    /** Chapters of help and manual, in their order. */
+    /** The sections of the help and the man pages, in display order. */
     public enum Group {
         MEMBER("Member"),
         CLUSTER("Cluster"),
-        DISCOVERY("Discovery of the other founders"),
+        DISCOVERY("Cluster discovery"),
         ELECTION("Elections and timestamps"),
         STORAGE("Storage and limits"),
         SECURITY("Security"),
@@ -33,7 +33,7 @@ public final class ConfigKey<T> {
             this.title = title;
         }
 
-        /** Heading of the chapter. */
+        /** Returns the section heading. */
         public String title() {
             return title;
         }
@@ -65,54 +65,57 @@ public final class ConfigKey<T> {
         this.fileKeys = List.copyOf(builder.fileKeys);
     }
 
-    /** Name of the key, and with two dashes of the flag. */
+    /** Returns the option's name, which is also its flag without the leading dashes. */
     public String name() {
         return name;
     }
 
-    /** Chapter of help and manual. */
+    /** Returns the section of the help and the man pages that lists this option. */
     public Group group() {
         return group;
     }
 
-    /** Default as a user would write it; empty if the key is unset or its default is derived. */
+    /**
+     * Returns the default as a user would write it, or an empty string if there is no default or
+     * the default is derived from other options.
+     */
     public String defaultText() {
         return defaultText;
     }
 
-    /** What help and manual say about the default. */
+    /** Returns the default as shown in the help and the man pages. */
     public String shownDefault() {
         return derivedDefault.isEmpty() ? defaultText : derivedDefault;
     }
 
-    /** One or more sentences for help and manual. */
+    /** Returns the description for the help and the man pages. */
     public String doc() {
         return doc;
     }
 
-    /** Whether the value can change while the node runs. */
+    /** Returns whether the value can be reloaded without a restart. */
     public boolean reloadable() {
         return reloadable;
     }
 
-    /** Whether the value must not be shown. */
+    /** Returns whether the value must be hidden in logs and messages. */
     public boolean secret() {
         return secret;
     }
 
-    /** One-letter flag, or 0. */
+    /** Returns the one-letter flag, or 0 if there is none. */
     public char letter() {
         return letter;
     }
 
-    /** Other spellings of the flag, without dashes; etcd's, and pd-server's where they differ. */
+    /** Returns the alternative flag names that etcd or pd-server use, without leading dashes. */
     public List<String> aliases() {
         return aliases;
     }
 
     /**
-     * Every spelling that etcd's users may have, without dashes: young flags begin with {@code
-     * experimental-}, and lose that when they have proved themselves.
+     * Returns the name and the aliases, each with and without the {@code experimental-} prefix.
+     * etcd gives new flags this prefix and drops it in a later release.
      */
     List<String> etcdSpellings() {
         Set<String> spellings = new LinkedHashSet<>(aliases);
@@ -125,27 +128,30 @@ public final class ConfigKey<T> {
         return List.copyOf(spellings);
     }
 
-    /** Dotted keys in the file, the documented one first; empty if the file may not hold it. */
+    /**
+     * Returns the dotted keys of this option in the configuration file, the documented key first.
+     * The list is empty if the option cannot be set in the file.
+     */
     public List<String> fileKeys() {
         return fileKeys;
     }
 
-    /** Variable in the environment. */
+    /** Returns the name of the option's environment variable. */
     public String environmentName() {
         return "PD_NODE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** What stands for the value in help and manual. */
+    /** Returns the value's placeholder in the help and the man pages, such as {@code FILE}. */
     public String placeholder() {
         return type.placeholder();
     }
 
-    /** Accepted values in words, unit included; may be empty. */
+    /** Returns a description of the accepted values, including the unit; may be empty. */
     public String bounds() {
         return type.bounds();
     }
 
-    /** Whether the flag may stand alone and then means true. */
+    /** Returns whether the option is a boolean, whose flag without a value means true. */
     boolean isSwitch() {
         return type.placeholder().equals("true|false");
     }
@@ -163,7 +169,7 @@ public final class ConfigKey<T> {
         return new Builder<>(name, type, group);
     }
 
-    /** Collects a row; {@link #into} ends it. */
+    /** Builds an option; call {@link #into} last. */
     static final class Builder<T> {
         private final String name;
         private final ConfigType<T> type;
@@ -189,7 +195,7 @@ public final class ConfigKey<T> {
             return this;
         }
 
-        /** Says in words how an unset key gets its value. */
+        /** Sets the description of a default that is derived from other options. */
         Builder<T> derived(String words) {
             derivedDefault = words;
             return this;
@@ -220,7 +226,9 @@ public final class ConfigKey<T> {
             return this;
         }
 
-        /** The documented key in the file; the plain name stays accepted. */
+        /**
+         * Sets the documented key in the configuration file. The option's name remains a valid key.
+         */
         Builder<T> inFile(String dotted) {
             fileKeys.add(0, dotted);
             return this;
@@ -231,7 +239,7 @@ public final class ConfigKey<T> {
             return this;
         }
 
-        /** Ends the row and hands it to the list. */
+        /** Builds the option and passes it to the consumer. */
         ConfigKey<T> into(Consumer<ConfigKey<?>> rows) {
             ConfigKey<T> key = new ConfigKey<>(this);
             rows.accept(key);

@@ -19,12 +19,14 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
- * The one way to a {@link NodeConfig}: flags, then environment, then file, then defaults, each key
- * from the first that has it.
+ * Loads and validates a {@link NodeConfig}. Flags override the environment, which overrides the
+ * file, which overrides the defaults.
  *
- * <p>All problems are collected and told at once; nothing is created or opened for writing, so a
- * refused start leaves no trace. Thread: any; blocks on reading the file and, only when names and
- * addresses must be compared, on the resolver.
+ * <p>The loader collects all problems and reports them together. It creates no files and opens none
+ * for writing, so a rejected configuration has no side effects.
+ *
+ * <p>May be called from any thread. Blocks while it reads the file, and on DNS if it must compare
+ * host names with addresses.
  */
 public final class ConfigLoader {
     private static final Path KERNEL_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
@@ -42,6 +44,9 @@ public final class ConfigLoader {
     /** Validates the replicated settings in the file, whose rules this package does not know. */
     public interface ClusterSettingsCheck {
         /**
+         * Adds a message to {@code problems} or {@code warnings} for each invalid or questionable
+         * setting.
+         *
          * @param keys see {@link NodeConfig#clusterSettings}
          */
         void check(Map<String, Object> keys, List<String> problems, List<String> warnings);
@@ -53,17 +58,17 @@ public final class ConfigLoader {
         unsupported.addAll(sources.unsupported());
     }
 
-    /** Loads the settings of the node; the replicated ones in the file are not checked. */
+    /** Loads the configuration without validating the replicated settings in the file. */
     public static LoadResult load(String[] args, Map<String, String> environment) {
         return load(args, environment, (keys, problems, warnings) -> {});
     }
 
     /**
-     * Reads and checks everything.
+     * Loads and validates the configuration.
      *
-     * @param args the command line without the program's name
+     * @param args the command line without the program name
      * @param environment usually {@link System#getenv()}
-     * @return a node to start, or what to print before exiting
+     * @return the configuration to start with, or the output and exit code
      */
     public static LoadResult load(
             String[] args, Map<String, String> environment, ClusterSettingsCheck check) {
@@ -94,7 +99,7 @@ public final class ConfigLoader {
             return refusal();
         }
         if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
-            // As pd-server says it.
+            // Same message as pd-server.
             String found =
                     warnings.isEmpty() ? "config check successful" : String.join("\n", warnings);
             return new LoadResult.Exit(LoadResult.EXIT_OK, found + "\n", "");
@@ -102,12 +107,15 @@ public final class ConfigLoader {
         return new LoadResult.Start(config, warnings);
     }
 
-    /** A member that has data must still start: its cluster may never read these values. */
+    /**
+     * Validates the replicated settings in the file. A member that already has data gets warnings
+     * instead of errors, because its cluster may never read these values.
+     */
     private void checkClusterSettings(
             NodeConfig config, ClusterSettingsCheck check, List<String> warnings) {
         String file = config.find(ConfigSchema.CONFIG).orElseThrow() + ": ";
         if (config.etcdOnly()) {
-            warnings.add(file + "the settings of a PD cluster have no effect with etcd-only");
+            warnings.add(file + "PD cluster settings have no effect with etcd-only");
             return;
         }
         List<String> invalid = new ArrayList<>();
@@ -117,7 +125,8 @@ public final class ConfigLoader {
         boolean hasData = hasData(config.dataDir());
         for (String problem : invalid) {
             if (hasData && !config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
-                warnings.add(file + problem + "; ignored, the data directory already holds data");
+                warnings.add(
+                        file + problem + "; ignored because the data directory already holds data");
             } else {
                 problems.add(file + problem);
             }
@@ -133,65 +142,70 @@ public final class ConfigLoader {
         }
     }
 
-    private <T> void parse(ConfigKey<T> row) {
-        Optional<String> text = sources.text(row);
-        parseDefault(row).ifPresent(value -> values.put(row, value));
-        if (text.isEmpty()) {
+    private <T> void parse(ConfigKey<T> option) {
+        ConfigLayer.Value value = sources.value(option);
+        if (value.text().isEmpty()) {
             return;
         }
-        given.add(row);
+        if (!value.isDefault()) {
+            given.add(option);
+        }
         try {
-            demandUnit(row, text.get());
-            values.put(row, row.parse(text.get()));
+            demandUnit(option, value.text());
+            values.put(option, option.parse(value.text()));
         } catch (ConfigValueException e) {
-            // The default stays in place, so that rules about other keys can still be checked.
-            broken.add(row);
-            problems.add(sources.origin(row) + ": " + e.getMessage());
+            // Fall back to the default, so that the rules for other options can still be checked.
+            parseDefault(option).ifPresent(fallback -> values.put(option, fallback));
+            broken.add(option);
+            problems.add(sources.origin(option) + ": " + e.getMessage());
         }
     }
 
     /**
-     * A number alone is milliseconds to etcd, whose names for these two the row takes as well;
-     * under PD's names it is a mistake, since a user who writes 10 there means seconds.
+     * Rejects a tick or election interval without a unit if it is given under PD's name. Under
+     * etcd's names a bare number means milliseconds, but a PD user who writes 10 means seconds.
      */
-    private void demandUnit(ConfigKey<?> row, String text) throws ConfigValueException {
+    private void demandUnit(ConfigKey<?> option, String text) throws ConfigValueException {
         boolean pdNamed =
-                sources.origin(row).toLowerCase(Locale.ROOT).replace('_', '-').contains(row.name());
-        if (PD_DURATIONS.contains(row) && pdNamed && ConfigDuration.isWholeNumber(text)) {
+                sources.origin(option)
+                        .toLowerCase(Locale.ROOT)
+                        .replace('_', '-')
+                        .contains(option.name());
+        if (PD_DURATIONS.contains(option) && pdNamed && ConfigDuration.isWholeNumber(text)) {
             throw new ConfigValueException(
-                    "no unit in \"%1$s\"; write \"%1$ss\" or \"%1$sms\"".formatted(text));
+                    "missing unit in \"%1$s\"; write \"%1$ss\" or \"%1$sms\"".formatted(text));
         }
     }
 
-    private static <T> Optional<T> parseDefault(ConfigKey<T> row) {
-        if (row.defaultText().isEmpty()) {
+    private static <T> Optional<T> parseDefault(ConfigKey<T> option) {
+        if (option.defaultText().isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(row.parse(row.defaultText()));
+            return Optional.of(option.parse(option.defaultText()));
         } catch (ConfigValueException e) {
-            throw new IllegalStateException("default of " + row, e);
+            throw new IllegalStateException("invalid default of " + option, e);
         }
     }
 
-    /** Fills in what depends on other values, in the order in which they depend. */
+    /** Sets the defaults that are derived from other options, in dependency order. */
     private void derive() {
         if (!values.containsKey(ConfigSchema.NAME)) {
             values.put(ConfigSchema.NAME, "pd-" + hostname());
         }
         Object name = values.get(ConfigSchema.NAME);
-        values.computeIfAbsent(ConfigSchema.DATA_DIR, row -> defaultDataDir("default." + name));
+        values.computeIfAbsent(ConfigSchema.DATA_DIR, option -> defaultDataDir("default." + name));
         values.computeIfAbsent(
-                ConfigSchema.ADVERTISE_CLIENT_URLS, row -> values.get(ConfigSchema.CLIENT_URLS));
+                ConfigSchema.ADVERTISE_CLIENT_URLS, option -> values.get(ConfigSchema.CLIENT_URLS));
         values.computeIfAbsent(
-                ConfigSchema.ADVERTISE_PEER_URLS, row -> values.get(ConfigSchema.PEER_URLS));
+                ConfigSchema.ADVERTISE_PEER_URLS, option -> values.get(ConfigSchema.PEER_URLS));
         if (ConfigRules.DISCOVERIES.stream().anyMatch(given::contains)) {
             return;
         }
         NodeConfig soFar = new NodeConfig(values, Map.of());
         values.computeIfAbsent(
                 ConfigSchema.INITIAL_CLUSTER,
-                row ->
+                option ->
                         Map.of(
                                 soFar.name(),
                                 soFar.advertisePeerUrls().stream().map(URI::toString).toList()));
@@ -206,7 +220,7 @@ public final class ConfigLoader {
         }
     }
 
-    /** The kernel's name for this machine, without asking a name server, which can take seconds. */
+    /** Returns the host name. Prefers the kernel's value, because a DNS lookup can take seconds. */
     private static String hostname() {
         try {
             if (Files.isReadable(KERNEL_HOSTNAME)) {
@@ -229,8 +243,9 @@ public final class ConfigLoader {
         items.forEach(item -> text.append("  ").append(item).append('\n'));
         text.append(
                 usage
-                        ? "'pd-node --help' lists the flags, pd-node.conf(5) explains the keys.\n"
-                        : "It starts when these settings are left out.\n");
+                        ? "See 'pd-node --help' for the flags and pd-node.conf(5) for the"
+                                + " file keys.\n"
+                        : "Remove these settings to start the node.\n");
         return new LoadResult.Exit(
                 usage ? LoadResult.EXIT_USAGE : LoadResult.EXIT_NOT_SUPPORTED_YET,
                 "",

@@ -20,14 +20,14 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * Rules that need more than one key. They only read: nothing is created, bound or opened for
- * writing. Texts follow etcd and pd-server where these have one.
+ * Validates the constraints that involve more than one option. The checks create no files, bind no
+ * ports and write nothing. Messages match those of etcd and pd-server where an equivalent exists.
  */
 final class ConfigRules {
     private static final int ELECTION_TICKS_MIN = 5;
     private static final long ELECTION_MILLIS_MAX = 50_000;
 
-    /** Keys that each make the initial cluster a matter of asking somebody. */
+    /** The options that enable discovery of the initial cluster. */
     static final List<ConfigKey<?>> DISCOVERIES =
             List.of(
                     ConfigSchema.DISCOVERY,
@@ -43,10 +43,12 @@ final class ConfigRules {
     private final List<String> warnings = new ArrayList<>();
 
     /**
-     * @param config values of all rows that parsed
-     * @param given rows that a flag, the environment or the file sets
-     * @param broken rows whose text did not parse; rules that need them stay silent
-     * @param spelling how the source of a row's value spells the row
+     * Creates the validator.
+     *
+     * @param config the parsed values
+     * @param given the options set by a flag, the environment or the file
+     * @param broken the options whose value did not parse; rules that depend on them are skipped
+     * @param spelling returns the flag, variable or file key that set an option
      */
     ConfigRules(
             NodeConfig config,
@@ -105,8 +107,9 @@ final class ConfigRules {
                 .ifPresent(
                         address ->
                                 warnings.add(
-                                        "metrics-addr: metrics are served under /metrics on the"
-                                                + " client port, pushing them to "
+                                        "metrics-addr is ignored: metrics are served at"
+                                                + " /metrics on the client port, and pushing them"
+                                                + " to "
                                                 + address
                                                 + " is not supported yet"));
         if (known(
@@ -123,7 +126,7 @@ final class ConfigRules {
         int used = config.bcryptCost();
         long given = config.find(ConfigSchema.BCRYPT_COST).orElse((long) used);
         if (used != given) {
-            warnings.add("bcrypt-cost is " + used + ": it is from 4 to 31, not " + given);
+            warnings.add("using bcrypt-cost " + used + ": expected 4 to 31, got " + given);
         }
     }
 
@@ -132,9 +135,9 @@ final class ConfigRules {
         long given = config.find(ConfigSchema.TSO_UPDATE_PHYSICAL_INTERVAL).orElse(used);
         if (used != given) {
             warnings.add(
-                    "tso-update-physical-interval is "
+                    "tso-update-physical-interval is out of range; using "
                             + GoDuration.formatCompact(used)
-                            + ": it is from 1ms to 10s");
+                            + " (expected 1ms to 10s)");
         }
     }
 
@@ -174,16 +177,19 @@ final class ConfigRules {
                 .ifPresent(user -> problems.add("discovery-user is set without a password"));
     }
 
-    private void needs(ConfigKey<?> row, ConfigKey<?> needed) {
-        if (given.contains(row) && !given.contains(needed)) {
-            warnings.add(row + " is set without " + needed + ", so it has no effect");
+    private void needs(ConfigKey<?> option, ConfigKey<?> needed) {
+        if (given.contains(option) && !given.contains(needed)) {
+            warnings.add(option + " is set without " + needed + ", so it has no effect");
         }
     }
 
-    /** etcd's rule for etcd's spelling, which its scripts rely on; pd-server has no such rule. */
+    /**
+     * Requires advertised client URLs if the listen URLs are set under etcd's name. Scripts for
+     * etcd rely on this check; pd-server does not have it.
+     */
     private void advertisedClientUrls() {
         boolean mayBeProxy =
-                !config.find(ConfigSchema.PROXY).orElse("off").equals("off")
+                !config.find(ProxyKeys.PROXY).orElse("off").equals("off")
                         || (given.contains(ConfigSchema.DISCOVERY)
                                 && config.find(ConfigSchema.DISCOVERY_FALLBACK)
                                         .orElse("")
@@ -219,15 +225,19 @@ final class ConfigRules {
         }
     }
 
-    /** The name becomes part of a key; clients call the timestamps of the whole cluster global. */
+    /**
+     * Validates the zone name for local TSO. The name becomes part of a storage key, and clients
+     * use "global" for cluster-wide timestamps.
+     */
     private void localTimestamps() {
         String zone = config.find(ConfigSchema.ZONE).orElse("");
         if (config.find(ConfigSchema.ENABLE_LOCAL_TSO).orElse(false)
                 && (zone.indexOf('/') >= 0 || zone.equals("global"))) {
             problems.add(
-                    "zone: a datacentre with timestamps of its own cannot be called \""
+                    "zone: invalid name \""
                             + zone
-                            + "\", which is \"global\" or has a slash");
+                            + "\": with enable-local-tso, a zone must not be \"global\" or"
+                            + " contain a slash");
         }
     }
 
@@ -243,8 +253,8 @@ final class ConfigRules {
                 warnings.add(
                         "auto-compaction-retention is "
                                 + retention
-                                + ", which auto-compaction-mode=revision takes for so many"
-                                + " revisions that nothing is ever compacted");
+                                + ", but auto-compaction-mode=revision expects a number of"
+                                + " revisions; nothing will ever be compacted");
             }
         } catch (ConfigValueException e) {
             problems.add(e.getMessage());
@@ -266,9 +276,10 @@ final class ConfigRules {
                         one.getHost().equals(other.getHost())
                                 || Urls.isUnspecified(one)
                                 || Urls.isUnspecified(other);
-                // With port 0 the system chooses, a free one each time.
+                // Port 0 never collides, because the OS picks a free port for each listener.
                 if (sameHost && one.getPort() == other.getPort() && one.getPort() != 0) {
-                    problems.add(some + " and " + others + " collide: " + one + ", " + other);
+                    problems.add(
+                            some + " and " + others + " use the same port: " + one + ", " + other);
                 }
             }
         }
@@ -282,7 +293,7 @@ final class ConfigRules {
             if (Urls.isUnspecified(url)) {
                 warnings.add(
                         String.format(
-                                "%s is %s, which others cannot connect to: set %s",
+                                "%s is %s, which other machines cannot connect to; set %s",
                                 given.contains(advertise) ? advertise : listen, url, advertise));
             }
         }
@@ -305,11 +316,14 @@ final class ConfigRules {
                         });
     }
 
-    /** What the start finds by itself, a check is to find too. */
+    /**
+     * Checks the paths and the storage backend for {@code --config-check}. A normal start finds
+     * these problems when it opens them.
+     */
     private void places() {
         Path data = config.dataDir();
         if (Files.exists(data) && !(Files.isDirectory(data) && Files.isWritable(data))) {
-            problems.add("data-dir: " + data + " is no directory that can be written to");
+            problems.add("data-dir: " + data + " is not a writable directory");
         }
         config.logFile()
                 .filter(file -> Files.isDirectory(file) || hasNoFolder(file))
@@ -323,7 +337,7 @@ final class ConfigRules {
         }
     }
 
-    /** Whether the nearest folder that exists takes no new file. */
+    /** Returns whether the file's nearest existing ancestor is not a writable directory. */
     private static boolean hasNoFolder(Path file) {
         Path above = file.toAbsolutePath().getParent();
         while (above != null && !Files.exists(above)) {
@@ -348,7 +362,8 @@ final class ConfigRules {
             if (fresh) {
                 problems.add(problem);
             } else {
-                warnings.add(problem + "; ignored, " + config.dataDir() + " already holds data");
+                warnings.add(
+                        problem + "; ignored because " + config.dataDir() + " already holds data");
             }
         }
     }
@@ -360,7 +375,7 @@ final class ConfigRules {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
         } catch (IOException e) {
-            // Not ours to judge: the storage backend says what is wrong with the directory.
+            // The storage backend reports what is wrong with the directory.
             return false;
         }
     }
@@ -404,7 +419,10 @@ final class ConfigRules {
         return problems;
     }
 
-    /** The URLs with addresses for names; one that does not resolve stays as it is. */
+    /**
+     * Returns the URLs with host names replaced by IP addresses. A URL whose host does not resolve
+     * is unchanged.
+     */
     static Set<String> resolved(Set<String> urls) {
         Set<String> resolved = new TreeSet<>();
         for (String text : urls) {

@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.pdtoolkit.config.ConfigKey.Group;
 
 /**
- * Every key the node knows, one row each, in the order of help and manual.
+ * Defines every option of the node, in the order of the help and the man pages.
  *
- * <p>The rows feed the parser of all sources, the checks, {@code --help}, {@code pd-node.conf(5)},
- * {@code pd-node(8)} and the example file. Names and defaults are pd-server's where it has the key,
- * else etcd's; etcd's spellings are aliases. Rules across keys are in {@link ConfigRules}; keys of
- * PD and etcd that are accepted without effect are in {@link ForeignKeys}.
+ * <p>The definitions drive parsing, validation, {@code --help}, {@code pd-node.conf(5)}, {@code
+ * pd-node(8)} and the example file. Names and defaults are pd-server's if it has the option, and
+ * otherwise etcd's. etcd's names are accepted as aliases. {@link ConfigRules} checks constraints
+ * between options, and {@link ForeignKeys} lists the PD and etcd options that are not implemented.
  */
 public final class ConfigSchema {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();
@@ -31,15 +31,15 @@ public final class ConfigSchema {
                     .alias("config-file")
                     .notInFile()
                     .doc(
-                            "Read keys from this file: pd-server's TOML, or etcd's YAML (.yml,"
-                                    + " .yaml, .json).")
+                            "Configuration file, in pd-server's TOML format or etcd's"
+                                    + " YAML format (.yml, .yaml, .json).")
                     .into(LIST::add);
 
     static final ConfigKey<Boolean> CONFIG_CHECK =
             key("config-check", ConfigType.bool(), Group.MEMBER)
                     .defaults("false")
                     .notInFile()
-                    .doc("Check the configuration, say what was found, and exit.")
+                    .doc("Validate the configuration, print any problems, and exit.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> NAME =
@@ -51,35 +51,36 @@ public final class ConfigSchema {
     public static final ConfigKey<Path> DATA_DIR =
             key("data-dir", ConfigType.path("DIR"), Group.MEMBER)
                     .derived("default.<name>")
-                    .doc("Directory of this member's log, state and snapshots.")
+                    .doc("Directory for this member's Raft log, state and snapshots.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> CLIENT_URLS =
             key("client-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .alias("listen-client-urls")
                     .defaults("http://127.0.0.1:2379")
-                    .doc("Listen here for clients: gRPC and HTTP on one port.")
+                    .doc("URLs to listen on for client traffic. gRPC and HTTP share a port.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> CLIENT_HTTP_URLS =
             key("listen-client-http-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .doc(
-                            "Listen here for HTTP alone. With etcd-only, client-urls are then for"
-                                    + " gRPC alone, as in etcd; members of a Placement Driver ask"
-                                    + " one another over HTTP there.")
+                            "URLs to listen on for HTTP client traffic only. With"
+                                    + " etcd-only, client-urls then serve only gRPC, as in etcd."
+                                    + " Otherwise client-urls still serve HTTP too, because PD"
+                                    + " members call each other there.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> ADVERTISE_CLIENT_URLS =
             key("advertise-client-urls", ConfigType.urls(), Group.MEMBER)
                     .derived("<client-urls>")
-                    .doc("Client URLs that the other members hand out for this member.")
+                    .doc("Client URLs of this member to advertise to clients and other members.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> PEER_URLS =
             key("peer-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .alias("listen-peer-urls")
                     .defaults("http://127.0.0.1:2380")
-                    .doc("Listen here for the other members.")
+                    .doc("URLs to listen on for peer traffic from other members.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> ADVERTISE_PEER_URLS =
@@ -95,71 +96,77 @@ public final class ConfigSchema {
             key("initial-cluster", ConfigType.initialCluster(), Group.CLUSTER)
                     .derived("<name>=<advertise-peer-urls>")
                     .doc(
-                            "Members of a new cluster. Ignored once the data directory holds a"
-                                    + " member.")
+                            "Names and peer URLs of the initial members of a new"
+                                    + " cluster. Ignored if the data directory is already"
+                                    + " initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> INITIAL_CLUSTER_STATE =
             key("initial-cluster-state", ConfigType.choice("new", "existing"), Group.CLUSTER)
                     .defaults("new")
                     .doc(
-                            "new starts a cluster, existing adds this member to one. Ignored once"
-                                    + " the data directory holds a member.")
+                            "Use new to bootstrap a cluster, or existing to join a"
+                                    + " running one. Ignored if the data directory is already"
+                                    + " initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> INITIAL_CLUSTER_TOKEN =
             key("initial-cluster-token", ConfigType.text("TOKEN"), Group.CLUSTER)
                     .defaults("pd-cluster")
-                    .doc("Tells clusters with equal URLs apart; part of cluster and member ids.")
+                    .doc(
+                            "Token from which the cluster and member ids are derived."
+                                    + " Distinguishes clusters that use the same URLs.")
                     .into(LIST::add);
 
     public static final ConfigKey<List<URI>> JOIN =
             key("join", ConfigType.clientUrls(), Group.CLUSTER)
                     .doc(
-                            "Client URLs of a running cluster: this member adds itself there and"
-                                    + " joins. Ignored once the data directory holds a member.")
+                            "Client URLs of a running cluster to join; this member adds"
+                                    + " itself to that cluster. Ignored if the data directory is"
+                                    + " already initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> FORCE_NEW_CLUSTER =
             key("force-new-cluster", ConfigType.bool(), Group.CLUSTER)
                     .defaults("false")
                     .doc(
-                            "Continue as the only member with the data of a cluster "
-                                    + "that has lost its quorum for good, and skip 1,000,000,000 "
-                                    + "ids, which the lost members may have allocated. It acts "
-                                    + "once: the file force-new-cluster.done in the data "
-                                    + "directory makes later starts ignore it, until the member "
-                                    + "is started without it or that file is deleted.")
+                            "Restart as a one-member cluster after a permanent loss of"
+                                    + " quorum. Keeps the data and skips 1,000,000,000 ids, which"
+                                    + " the lost members may have allocated. Takes effect only"
+                                    + " once: later starts ignore the option while"
+                                    + " force-new-cluster.done exists in the data directory. To"
+                                    + " use it again, delete that file or start once without the"
+                                    + " option.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> STRICT_RECONFIG_CHECK =
             key("strict-reconfig-check", ConfigType.bool(), Group.CLUSTER)
                     .defaults("true")
-                    .doc("Refuse changes of members that could cost the quorum.")
+                    .doc("Reject membership changes that could cause a loss of quorum.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> MAX_LEARNERS =
             key("max-learners", ConfigType.count(0, 100), Group.CLUSTER)
                     .defaults("1")
-                    .doc("Learners that the cluster takes at one time.")
+                    .doc("Maximum number of learners in the cluster.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> ETCD_ONLY =
             key("etcd-only", ConfigType.bool(), Group.CLUSTER)
                     .defaults("false")
                     .doc(
-                            "Run Raft and the key-value store without any Placement Driver"
-                                    + " service: an etcd, whose store only clients write to. The"
-                                    + " same on all members.")
+                            "Run as a plain etcd server: Raft and the key-value store"
+                                    + " without any PD service, so only clients write to the"
+                                    + " store. Must be the same on all members.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> SYNC_STORE_CONFIG =
             key("sync-store-config", ConfigType.bool(), Group.CLUSTER)
                     .defaults("true")
                     .doc(
-                            "Read region sizes and bucket settings from GET /config at a store's"
-                                    + " status address. With false, the leader opens no connection"
-                                    + " to a store for this.")
+                            "Read region sizes and bucket settings from GET /config at a"
+                                    + " store's status address. If false, the leader does not"
+                                    + " connect to stores for these settings.")
                     .into(LIST::add);
 
     // ---- Discovery
@@ -167,105 +174,123 @@ public final class ConfigSchema {
     public static final ConfigKey<List<String>> DISCOVERY_ENDPOINTS =
             key("discovery-endpoints", ConfigType.endpoints(), Group.DISCOVERY)
                     .doc(
-                            "Client URLs of a running cluster in which the founders of this one"
-                                    + " find each other, under discovery-token. Ignored once the"
-                                    + " data directory holds a member.")
+                            "Client URLs of a running cluster through which the initial"
+                                    + " members discover each other, using discovery-token."
+                                    + " Ignored if the data directory is already initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_TOKEN =
             key("discovery-token", ConfigType.text("TOKEN"), Group.DISCOVERY)
                     .doc(
-                            "Name of this cluster at discovery-endpoints, and its"
-                                    + " initial-cluster-token. The number of founders is to be put"
-                                    + " under /_etcd/registry/TOKEN/_config/size there first.")
+                            "Token that identifies this cluster at discovery-endpoints;"
+                                    + " also used as initial-cluster-token. Before starting, write"
+                                    + " the number of initial members to"
+                                    + " /_etcd/registry/TOKEN/_config/size in the discovery"
+                                    + " cluster.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> DISCOVERY_DIAL_TIMEOUT =
             discoveryTime(
-                    "discovery-dial-timeout", "2s", "How long a connection to an endpoint takes.");
+                    "discovery-dial-timeout",
+                    "2s",
+                    "Timeout for connecting to a discovery endpoint.");
 
     public static final ConfigKey<Long> DISCOVERY_REQUEST_TIMEOUT =
             discoveryTime(
-                    "discovery-request-timeout", "5s", "How long an answer of an endpoint takes.");
+                    "discovery-request-timeout",
+                    "5s",
+                    "Timeout for a request to a discovery endpoint.");
 
     public static final ConfigKey<Long> DISCOVERY_KEEPALIVE_TIME =
             discoveryTime(
                     "discovery-keepalive-time",
                     "2s",
-                    "Silence after which an endpoint is pinged while the others are awaited.");
+                    "Idle time after which a discovery endpoint is pinged while waiting"
+                            + " for the other members.");
 
     public static final ConfigKey<Long> DISCOVERY_KEEPALIVE_TIMEOUT =
-            discoveryTime("discovery-keepalive-timeout", "6s", "How long such a ping may take.");
+            discoveryTime(
+                    "discovery-keepalive-timeout",
+                    "6s",
+                    "Timeout for a keepalive ping to a discovery endpoint.");
 
     public static final ConfigKey<Boolean> DISCOVERY_INSECURE_TRANSPORT =
             key("discovery-insecure-transport", ConfigType.bool(), Group.DISCOVERY)
                     .defaults("true")
-                    .doc("Speak plain text to endpoints given as host:port; https:// means TLS.")
+                    .doc(
+                            "Connect without TLS to discovery endpoints given as"
+                                    + " host:port. An https:// endpoint always uses TLS.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> DISCOVERY_INSECURE_SKIP_TLS_VERIFY =
             key("discovery-insecure-skip-tls-verify", ConfigType.bool(), Group.DISCOVERY)
                     .defaults("false")
-                    .doc("Accept any certificate of an endpoint; for tests only.")
+                    .doc("Do not verify the certificates of discovery endpoints. For testing only.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> DISCOVERY_CACERT =
             discoveryFile(
                     "discovery-cacert",
-                    "PEM file of the authorities that sign the endpoints' certificates.");
+                    "PEM file with the CA certificates that verify discovery endpoints.");
 
     public static final ConfigKey<Path> DISCOVERY_CERT =
-            discoveryFile("discovery-cert", "PEM file of the certificate to show to endpoints.");
+            discoveryFile(
+                    "discovery-cert",
+                    "PEM file with the client certificate for discovery endpoints.");
 
     public static final ConfigKey<Path> DISCOVERY_KEY =
-            discoveryFile("discovery-key", "PEM file of that certificate's private key.");
+            discoveryFile("discovery-key", "PEM file with the private key for discovery-cert.");
 
     public static final ConfigKey<String> DISCOVERY_USER =
             key("discovery-user", ConfigType.text("NAME[:PASSWORD]"), Group.DISCOVERY)
                     .secret()
-                    .doc("User to authenticate as at the endpoints.")
+                    .doc("User name for authenticating to discovery endpoints.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_PASSWORD =
             key("discovery-password", ConfigType.text("PASSWORD"), Group.DISCOVERY)
                     .secret()
                     .doc(
-                            "Password of that user; every user of this machine can read it from a"
-                                    + " flag, so prefer the environment or the file.")
+                            "Password for discovery-user. Prefer the environment or the"
+                                    + " file, because other users of this machine can read command"
+                                    + " lines.")
                     .into(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY_SRV =
             key("discovery-srv", ConfigType.domain(), Group.DISCOVERY)
                     .doc(
-                            "Domain whose SRV records _etcd-server-ssl._tcp and _etcd-server._tcp"
-                                    + " name the founders' peer ports. dns://SERVER:PORT/DOMAIN"
-                                    + " asks that name server instead of the system's. Ignored"
-                                    + " once the data directory holds a member.")
+                            "DNS domain whose SRV records _etcd-server-ssl._tcp and"
+                                    + " _etcd-server._tcp list the peer ports of the initial"
+                                    + " members. Use dns://SERVER:PORT/DOMAIN to query a specific"
+                                    + " name server. Ignored if the data directory is already"
+                                    + " initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_SRV_NAME =
             key("discovery-srv-name", ConfigType.text("NAME"), Group.DISCOVERY)
-                    .doc("Ask for _etcd-server-ssl-NAME and _etcd-server-NAME instead.")
+                    .doc(
+                            "Suffix for the SRV service names: look up"
+                                    + " _etcd-server-ssl-NAME and _etcd-server-NAME.")
                     .into(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY =
             key("discovery", ConfigType.tokenUrl(), Group.DISCOVERY)
                     .doc(
-                            "Token URL of a registry that speaks etcd's old keys API (v2). Ignored"
-                                    + " once the data directory holds a member.")
+                            "Token URL of a discovery service that uses etcd's v2 keys"
+                                    + " API. Ignored if the data directory is already initialized.")
                     .into(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY_PROXY =
             key("discovery-proxy", ConfigType.address(), Group.DISCOVERY)
-                    .doc("HTTP proxy on the way to the token URL.")
+                    .doc("HTTP proxy for requests to the v2 discovery service.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_FALLBACK =
             key("discovery-fallback", ConfigType.choice("proxy", "exit"), Group.DISCOVERY)
                     .defaults("proxy")
                     .doc(
-                            "What to do when the registry at the token URL has all its founders:"
-                                    + " be a proxy to them, or exit.")
+                            "Action if v2 discovery finds that the cluster is already"
+                                    + " full: run as a proxy to that cluster, or exit.")
                     .into(LIST::add);
 
     // ---- Elections and timestamps
@@ -274,7 +299,7 @@ public final class ConfigSchema {
             key("tick-interval", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.ELECTION)
                     .alias("heartbeat-interval")
                     .defaults("100ms")
-                    .doc("Raft tick; the Raft leader sends a heartbeat every tick.")
+                    .doc("Raft tick interval. The Raft leader sends a heartbeat on every tick.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> ELECTION_INTERVAL =
@@ -282,8 +307,10 @@ public final class ConfigSchema {
                     .alias("election-timeout")
                     .defaults("1s")
                     .doc(
-                            "A follower that hears no leader this long, and up to twice as long at"
-                                    + " random, campaigns. At least 5 ticks, less than 50s.")
+                            "Election timeout. A follower starts an election if it hears"
+                                    + " from no leader for a random time between this value and"
+                                    + " twice this value. Must be at least 5 ticks and less than"
+                                    + " 50s.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> PRE_VOTE =
@@ -291,13 +318,17 @@ public final class ConfigSchema {
                     .alias("enable-prevote")
                     .inFile("enable-prevote")
                     .defaults("true")
-                    .doc("Ask whether an election could be won before raising the term.")
+                    .doc(
+                            "Enable Raft pre-vote: check that an election can be won"
+                                    + " before incrementing the term.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LEASE =
             key("lease", ConfigType.count(1, 3600), Group.ELECTION)
                     .defaults("3")
-                    .doc("Lease of the PD leader in seconds, renewed every third of it.")
+                    .doc(
+                            "Lease of the PD leader in seconds. The leader renews it"
+                                    + " three times per lease period.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LEADER_PRIORITY_CHECK_INTERVAL =
@@ -306,13 +337,17 @@ public final class ConfigSchema {
                             ConfigType.duration(100, DAY_MILLIS),
                             Group.ELECTION)
                     .defaults("1m")
-                    .doc("How often a leader looks for a member of higher priority.")
+                    .doc(
+                            "Interval at which the leader checks for a member with a"
+                                    + " higher leader priority.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> TSO_SAVE_INTERVAL =
             key("tso-save-interval", ConfigType.duration(100, 3_600_000), Group.ELECTION)
                     .defaults("3s")
-                    .doc("How far ahead of the clock the timestamp window is saved.")
+                    .doc(
+                            "Size of the TSO window: how far ahead of the clock the"
+                                    + " persisted timestamp limit is set.")
                     .into(LIST::add);
 
     static final long TSO_UPDATE_MILLIS_MIN = 1;
@@ -324,24 +359,23 @@ public final class ConfigSchema {
                             ConfigType.durationWithin(TSO_UPDATE_MILLIS_MIN, TSO_UPDATE_MILLIS_MAX),
                             Group.ELECTION)
                     .defaults("50ms")
-                    .doc(
-                            "How often the physical part of timestamps moves. A leader that"
-                                    + " was asked for none for 2s waits 100ms at least.")
+                    .doc("Interval at which the physical part of TSO timestamps advances.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> ENABLE_LOCAL_TSO =
             key("enable-local-tso", ConfigType.bool(), Group.ELECTION)
                     .defaults("false")
                     .doc(
-                            "Give each datacentre timestamps of its own, served by one of its"
-                                    + " members. The same on all members; see pd-local-tso(7).")
+                            "Enable local TSO: each datacenter (zone) gets its own"
+                                    + " timestamp allocator on one of its members. Must be the"
+                                    + " same on all members. See pd-node/docs/LOCAL-TSO.md.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> ZONE =
             key("zone", ConfigType.text("NAME"), Group.ELECTION)
                     .inFile("labels.zone")
                     .defaults("")
-                    .doc("The datacentre of this member, for enable-local-tso.")
+                    .doc("Datacenter of this member, used by enable-local-tso.")
                     .into(LIST::add);
 
     // ---- Storage and limits
@@ -350,15 +384,15 @@ public final class ConfigSchema {
             key("storage", ConfigType.backendName(), Group.STORAGE)
                     .defaults("file")
                     .doc(
-                            "Storage backend: file, h2, or another one on the class path"
-                                    + " (PD_NODE_CLASS_PATH). A data directory stays with the"
-                                    + " backend that created it.")
+                            "Storage backend: file, h2, or a backend on the class path"
+                                    + " (PD_NODE_CLASS_PATH). A data directory can be opened only"
+                                    + " by the backend that created it.")
                     .into(LIST::add);
 
     public static final ConfigKey<Map<String, String>> STORAGE_OPTIONS =
             key("storage-options", ConfigType.assignments(), Group.STORAGE)
                     .defaults("")
-                    .doc("Options of the storage backend, see pd-storage(7).")
+                    .doc("Options for the storage backend. See pd-node/docs/STORAGE.md.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> SNAPSHOT_COUNT =
@@ -371,37 +405,42 @@ public final class ConfigSchema {
             key("snapshot-catchup-entries", ConfigType.count(0, 1_000_000_000L), Group.STORAGE)
                     .alias("experimental-snapshot-catch-up-entries")
                     .defaults("5000")
-                    .doc("Log entries kept behind a snapshot for slow followers.")
+                    .doc(
+                            "Number of log entries to keep after a snapshot, so that"
+                                    + " slow followers can catch up.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> MAX_REQUEST_BYTES =
             key("max-request-bytes", ConfigType.bytes(1024, 150 * MEBIBYTE), Group.STORAGE)
                     .defaults("1572864")
-                    .doc("Largest client request that is accepted.")
+                    .doc("Maximum size of a client request.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> QUOTA_BACKEND_BYTES =
             key("quota-backend-bytes", ConfigType.quota(), Group.STORAGE)
                     .defaults("0")
                     .doc(
-                            "Size of the store at which clients' writes are refused; 0 means as"
-                                    + " much as the heap holds, at most 8 GiB, with etcd-only"
-                                    + " 2 GiB; a negative number means as much as the heap"
-                                    + " holds.")
+                            "Size of the key-value store above which client writes are"
+                                    + " rejected. 0 means as much as fits in the heap, up to 8 GiB"
+                                    + " (2 GiB with etcd-only). A negative number means as much as"
+                                    + " fits in the heap.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_MODE =
             key("auto-compaction-mode", ConfigType.text("periodic|revision"), Group.STORAGE)
                     .defaults("periodic")
-                    .doc("What auto-compaction-retention counts: time or revisions.")
+                    .doc(
+                            "Whether auto-compaction-retention is a duration (periodic)"
+                                    + " or a number of revisions (revision).")
                     .into(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_RETENTION =
             key("auto-compaction-retention", ConfigType.text("DURATION|N"), Group.STORAGE)
                     .defaults("1h")
                     .doc(
-                            "History that auto-compaction keeps: a duration (a bare number means"
-                                    + " hours) or a number of revisions; 0 compacts nothing.")
+                            "Amount of history that auto-compaction keeps: a duration (a"
+                                    + " bare number means hours) or a number of revisions. 0"
+                                    + " disables auto-compaction.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> WATCH_PROGRESS_NOTIFY_INTERVAL =
@@ -410,15 +449,18 @@ public final class ConfigSchema {
                             ConfigType.duration(100, 365 * DAY_MILLIS),
                             Group.STORAGE)
                     .defaults("10m")
-                    .doc("How often a quiet watch that asks for it is told how far it is.")
+                    .doc(
+                            "Interval between progress notifications to idle watches"
+                                    + " that request them.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> CORRUPT_CHECK_TIME =
             key("corrupt-check-time", ConfigType.duration(0, DAY_MILLIS), Group.STORAGE)
                     .defaults("5m")
                     .doc(
-                            "Pause between two comparisons of what the members hold; a member that"
-                                    + " differs raises the alarm CORRUPT. 0 compares nothing.")
+                            "Interval between corruption checks, which compare the"
+                                    + " members' data. A mismatch raises the CORRUPT alarm. 0"
+                                    + " disables the check.")
                     .into(LIST::add);
 
     // ---- Security
@@ -428,52 +470,57 @@ public final class ConfigSchema {
                     .alias("trusted-ca-file", "ca-file")
                     .inFile("security.cacert-path")
                     .doc(
-                            "PEM file of the authorities that sign clients' and peers'"
-                                    + " certificates; when set, both must present one. Renewed"
-                                    + " files of these and the next keys need no restart.")
+                            "PEM file with the CA certificates that verify clients and"
+                                    + " peers. If set, both must present a certificate. Renewed"
+                                    + " CA, certificate and key files are reloaded without a"
+                                    + " restart.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> CERT =
             key("cert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("cert-file")
                     .inFile("security.cert-path")
-                    .doc("PEM file of this member's certificate chain.")
+                    .doc("PEM file with this member's certificate chain.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> KEY =
             key("key", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("key-file")
                     .inFile("security.key-path")
-                    .doc("PEM file of this member's private key.")
+                    .doc("PEM file with this member's private key.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> PEER_CACERT =
             key("peer-cacert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("peer-trusted-ca-file", "peer-ca-file")
                     .derived("<cacert>")
-                    .doc("Authorities of the other members, if they are not those of clients.")
+                    .doc(
+                            "PEM file with the CA certificates that verify other"
+                                    + " members, if different from cacert.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> PEER_CERT =
             key("peer-cert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("peer-cert-file")
                     .derived("<cert>")
-                    .doc("Certificate chain to show to the other members, if it is another one.")
+                    .doc(
+                            "PEM file with the certificate chain for peer connections,"
+                                    + " if different from cert.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> PEER_KEY =
             key("peer-key", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("peer-key-file")
                     .derived("<key>")
-                    .doc("Private key of that certificate.")
+                    .doc("PEM file with the private key for peer-cert.")
                     .into(LIST::add);
 
     public static final ConfigKey<Boolean> CLIENT_CERT_AUTH =
             key("client-cert-auth", ConfigType.bool(), Group.SECURITY)
                     .defaults("false")
                     .doc(
-                            "Let the common name of a client's certificate be its user where users"
-                                    + " are enabled; needs cacert.")
+                            "If authentication is enabled, use the common name of a"
+                                    + " client's certificate as its user name. Requires cacert.")
                     .into(LIST::add);
 
     static {
@@ -484,15 +531,15 @@ public final class ConfigSchema {
             key("auth-token", ConfigType.text("simple|jwt,OPTION=VALUE..."), Group.SECURITY)
                     .defaults("simple")
                     .doc(
-                            "Tokens of users that log in: simple, kept in memory by every member;"
-                                    + " or jwt, signed, with the options sign-method, priv-key,"
-                                    + " pub-key (PEM files) and ttl.")
+                            "Type of authentication token: simple (kept in memory on"
+                                    + " every member) or jwt (signed). The jwt options are"
+                                    + " sign-method, priv-key and pub-key (PEM files), and ttl.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> AUTH_TOKEN_TTL =
             key("auth-token-ttl", ConfigType.count(1, 31_536_000), Group.SECURITY)
                     .defaults("300")
-                    .doc("Seconds after its last use at which a simple token ends.")
+                    .doc("Seconds after its last use until a simple token expires.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> BCRYPT_COST =
@@ -502,22 +549,22 @@ public final class ConfigSchema {
                             Group.SECURITY)
                     .defaults("10")
                     .doc(
-                            "Binary logarithm of the rounds in which passwords are hashed, from 4"
-                                    + " to 31; anything else means 10.")
+                            "bcrypt cost factor for password hashes, from 4 to 31. Any"
+                                    + " other value means 10.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> CORS =
             key("cors", ConfigType.text("ORIGIN[,ORIGIN...]"), Group.SECURITY)
                     .defaults("*")
-                    .doc("Origins whose pages may read HTTP answers in a browser; * means all.")
+                    .doc("Origins allowed to make cross-origin (CORS) requests; * allows all.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> HOST_WHITELIST =
             key("host-whitelist", ConfigType.text("HOST[,HOST...]"), Group.SECURITY)
                     .defaults("*")
                     .doc(
-                            "Names and addresses by which HTTP without TLS may call this node; *"
-                                    + " means all.")
+                            "Host names and addresses accepted in the Host header of"
+                                    + " HTTP requests without TLS; * allows all.")
                     .into(LIST::add);
 
     // ---- Logs and metrics
@@ -533,21 +580,23 @@ public final class ConfigSchema {
                     .inFile("log.level")
                     .defaults("info")
                     .reloadable()
-                    .doc("Least severe entry that is logged.")
+                    .doc("Minimum severity of logged messages.")
                     .into(LIST::add);
 
     public static final ConfigKey<Path> LOG_FILE =
             key("log-file", ConfigType.path("FILE"), Group.LOG)
                     .inFile("log.file.filename")
                     .derived("standard error")
-                    .doc("Log into this file, outside of the data directory.")
+                    .doc("Log file. Must be outside the data directory.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> LOG_FORMAT =
             key("log-format", ConfigType.choice("text", "json", "console"), Group.LOG)
                     .inFile("log.format")
                     .defaults("text")
-                    .doc("text (console means the same) writes key=value, json an object a line.")
+                    .doc(
+                            "Log format: text writes key=value pairs, json writes one"
+                                    + " object per line. console is an alias for text.")
                     .into(LIST::add);
 
     static final ConfigKey<String> REDACT_INFO_LOG =
@@ -555,93 +604,45 @@ public final class ConfigSchema {
                     .inFile("security.redact-info-log")
                     .defaults("false")
                     .doc(
-                            "Hide user data, such as region keys, in the log: true writes ?, marker"
-                                    + " encloses the data in angle quotation marks.")
+                            "Redact user data, such as region keys, in the log: true"
+                                    + " replaces the data with ?, marker encloses it in angle"
+                                    + " quotation marks.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_SIZE =
             key("log-file-max-size", ConfigType.count(1, 1_000_000), Group.LOG)
                     .inFile("log.file.max-size")
                     .defaults("300")
-                    .doc("Size in MiB at which a new log file is begun.")
+                    .doc("Size in MiB at which the log file is rotated.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_DAYS =
             key("log-file-max-days", ConfigType.count(0, 36_500), Group.LOG)
                     .inFile("log.file.max-days")
                     .defaults("0")
-                    .doc("Days after which an old log file is deleted; 0 keeps them.")
+                    .doc("Number of days to keep rotated log files; 0 keeps them forever.")
                     .into(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_BACKUPS =
             key("log-file-max-backups", ConfigType.count(0, 10_000), Group.LOG)
                     .inFile("log.file.max-backups")
                     .defaults("0")
-                    .doc("Old log files to keep; 0 keeps all.")
+                    .doc("Number of rotated log files to keep; 0 keeps all.")
                     .into(LIST::add);
 
     public static final ConfigKey<String> METRICS_ADDR =
             key("metrics-addr", ConfigType.text("HOST:PORT"), Group.LOG)
                     .inFile("metric.address")
                     .doc(
-                            "Push gateway for metrics. Metrics are served under /metrics on the"
-                                    + " client port; pushing them is not supported yet, a warning"
-                                    + " says so.")
+                            "Address of a Prometheus Pushgateway. Not supported yet:"
+                                    + " setting it only logs a warning. Metrics are served at"
+                                    + " /metrics on the client port.")
                     .into(LIST::add);
 
     static {
         LIST.addAll(EtcdKeys.ROWS);
+        LIST.addAll(ProxyKeys.ROWS);
     }
-
-    // ---- Proxy mode
-
-    public static final ConfigKey<String> PROXY =
-            key("proxy", ConfigType.choice("off", "on", "readonly"), Group.PROXY)
-                    .defaults("off")
-                    .doc(
-                            "on passes every request on to a member of the cluster instead of"
-                                    + " being one, readonly only those that change nothing. A data"
-                                    + " directory that has been used stays what it is.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<List<URI>> ENDPOINTS =
-            key("endpoints", ConfigType.clientUrls(), Group.PROXY)
-                    .doc(
-                            "Client URLs of members that a proxy asks for all members. Without"
-                                    + " them it asks the peer URLs of the initial cluster.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<Long> PROXY_FAILURE_WAIT =
-            key("proxy-failure-wait", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.PROXY)
-                    .defaults("5s")
-                    .doc("How long a proxy leaves a member alone that it could not reach.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<Long> PROXY_REFRESH_INTERVAL =
-            key("proxy-refresh-interval", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
-                    .defaults("30s")
-                    .doc("How often a proxy asks who the members are; 1s while it knows none.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<Long> PROXY_DIAL_TIMEOUT =
-            key("proxy-dial-timeout", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
-                    .defaults("1s")
-                    .doc("Time to connect to a member.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<Long> PROXY_WRITE_TIMEOUT =
-            key("proxy-write-timeout", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
-                    .defaults("5s")
-                    .doc("Time a member may stay without taking more of an HTTP request.")
-                    .into(LIST::add);
-
-    public static final ConfigKey<Long> PROXY_READ_TIMEOUT =
-            key("proxy-read-timeout", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.PROXY)
-                    .defaults("0s")
-                    .doc(
-                            "Time a member may stay silent while an HTTP answer is waited for; 0"
-                                    + " waits for ever, as watches need it.")
-                    .into(LIST::add);
 
     private static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
 
@@ -658,18 +659,20 @@ public final class ConfigSchema {
                 .into(LIST::add);
     }
 
-    /** All rows in the order of help and manual. */
+    /** Returns all options in the order of the help and the man pages. */
     public static List<ConfigKey<?>> rows() {
         return ROWS;
     }
 
-    /** The row that a flag's spelling, without dashes, belongs to. */
+    /** Returns the option with the given flag name or alias, written without leading dashes. */
     static Optional<ConfigKey<?>> byFlag(String spelling) {
-        return ROWS.stream().filter(row -> row.etcdSpellings().contains(spelling)).findFirst();
+        return ROWS.stream()
+                .filter(option -> option.etcdSpellings().contains(spelling))
+                .findFirst();
     }
 
-    /** The row that a dotted key of the file belongs to. */
+    /** Returns the option with the given dotted key in the configuration file. */
     static Optional<ConfigKey<?>> byFileKey(String dotted) {
-        return ROWS.stream().filter(row -> row.fileKeys().contains(dotted)).findFirst();
+        return ROWS.stream().filter(option -> option.fileKeys().contains(dotted)).findFirst();
     }
 }

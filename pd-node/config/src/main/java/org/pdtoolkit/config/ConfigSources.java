@@ -2,6 +2,7 @@ package org.pdtoolkit.config;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,43 +12,46 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.commons.configuration2.BaseConfiguration;
 import org.apache.commons.configuration2.CompositeConfiguration;
+import org.apache.commons.configuration2.Configuration;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.config.ForeignKeys.Effect;
 
 /**
- * The texts of all rows from flags, environment and file, the first source that has a key winning.
+ * Reads the flags, the environment and the configuration file, and stacks them over the defaults in
+ * a {@link CompositeConfiguration}. The first layer that has an option supplies its value.
  *
- * <p>Keys of PD and etcd that have no row are sorted out here: accepted with a warning or refused
- * ({@link ForeignKeys}). Any other unknown flag is a problem; an unknown key of a file or variable
- * of the environment is worth a warning, as in PD.
+ * <p>Options of PD and etcd that pd-node does not implement are accepted with a warning or
+ * rejected; see {@link ForeignKeys}. Any other unknown flag is an error. An unknown file key or
+ * environment variable causes only a warning, as in PD.
  */
 final class ConfigSources {
     private static final String JAVA_OPTIONS = "PD_NODE_JAVA_OPTS";
     private static final String ENVIRONMENT_PREFIX = "PD_NODE_";
     private static final String ETCD_PREFIX = "ETCD_";
 
-    /** Row name to text; the layer that was added first wins. */
-    private final CompositeConfiguration layers = new CompositeConfiguration();
-
-    /** How the winning layer spells the row, for messages. */
-    private final Map<ConfigKey<?>, String> origins = new LinkedHashMap<>();
+    /**
+     * The {@link ConfigLayer} in order of precedence. Read values with {@code getProperty}: the
+     * typed getters would expand variable references in the user's values.
+     */
+    private final CompositeConfiguration layers =
+            new CompositeConfiguration(ConfigLayer.defaults());
 
     private final Map<String, Object> clusterSettings = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** Reads all sources; the file's name may come from a flag or from the environment. */
+    /** Reads all sources. The file's path may come from a flag or from the environment. */
     ConfigSources(Flags flags, Map<String, String> environment) {
         problems.addAll(flags.problems());
         addLayer(flags.settings());
         addEnvironment(environment);
-        Map<String, String> foreign = addEtcdEnvironment(environment);
-        foreign.putAll(flags.foreign());
-        text(ConfigSchema.CONFIG).ifPresent(name -> addFile(name, foreign));
-        originalFlags(foreign);
+        addEtcdEnvironment(environment);
+        if (!text(ConfigSchema.CONFIG).isEmpty()) {
+            addFile(text(ConfigSchema.CONFIG));
+        }
+        originalFlags();
     }
 
     /** See {@link NodeConfig#clusterSettings}. */
@@ -67,84 +71,82 @@ final class ConfigSources {
         return warnings;
     }
 
-    /** The text that counts; empty text means unset, as in pd-server's files. */
-    Optional<String> text(ConfigKey<?> row) {
-        // Not getString, which would expand ${...} inside of values.
-        Object text = layers.getProperty(row.name());
-        return Optional.ofNullable(text).map(t -> t.toString().strip()).filter(t -> !t.isEmpty());
+    /** Returns an option's value from the first layer that has it. */
+    ConfigLayer.Value value(ConfigKey<?> option) {
+        return (ConfigLayer.Value) layers.getProperty(option.name());
     }
 
-    /** How the source of {@link #text} spells the row. */
-    String origin(ConfigKey<?> row) {
-        return origins.getOrDefault(row, "default of " + row.name());
+    /** Returns the flag, variable or file key that supplied an option's value. */
+    String origin(ConfigKey<?> option) {
+        return value(option).origin();
     }
 
-    private void addLayer(SourceTexts source) {
-        BaseConfiguration layer = new BaseConfiguration();
-        source.texts()
-                .forEach(
-                        (row, text) -> {
-                            layer.addProperty(row.name(), text);
-                            origins.putIfAbsent(row, source.spelling(row));
-                        });
-        layers.addConfiguration(layer);
+    private String text(ConfigKey<?> option) {
+        return value(option).text();
+    }
+
+    /** Adds a layer below the existing ones, but above the defaults. */
+    private void addLayer(ConfigLayer source) {
+        layers.addConfiguration(source);
         problems.addAll(source.problems());
     }
 
-    /** Whether one of the ports speaks TLS. */
+    /** Returns whether any listen URL uses https. */
     private boolean speaksTls() {
         return Stream.of(
                         ConfigSchema.CLIENT_URLS,
                         ConfigSchema.CLIENT_HTTP_URLS,
                         ConfigSchema.PEER_URLS)
-                .anyMatch(row -> text(row).orElse("").contains("https://"));
+                .anyMatch(option -> text(option).contains("https://"));
     }
 
-    /** A setting of PD and etcd that makes them stricter, and is not supported yet. */
+    /** Reports a PD or etcd security option that pd-node does not support. */
     private void stricter(String key, String shown, String text) {
         if (!speaksTls() && ForeignKeys.needsTls(key)) {
-            warnings.add(shown + " has no effect without TLS: no URL to listen on is https");
+            warnings.add(shown + " has no effect without TLS: no listen URL uses https");
         } else {
             unsupported.add(shown + " \"" + text + "\"");
         }
     }
 
-    private void originalFlags(Map<String, String> foreign) {
+    private void originalFlags() {
+        Configuration flags = layers.subset(ConfigLayer.UNIMPLEMENTED);
         Set<String> ignored = new LinkedHashSet<>();
-        foreign.forEach(
-                (flag, text) -> {
-                    if (ForeignKeys.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
-                        ignored.add("--" + flag);
-                    } else if (!ForeignKeys.isOff(flag, text)) {
-                        stricter(flag, "--" + flag, text);
-                    }
-                });
-        // Not ignored but already so: a user who sets the authorities demands certificates.
+        for (Iterator<String> names = flags.getKeys(); names.hasNext(); ) {
+            String flag = names.next();
+            String text = (String) flags.getProperty(flag);
+            if (ForeignKeys.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
+                ignored.add("--" + flag);
+            } else if (!ForeignKeys.isOff(flag, text)) {
+                stricter(flag, "--" + flag, text);
+            }
+        }
+        // This flag is not ignored: peer certificates are always required once a CA is set.
         ignored.remove("--peer-client-cert-auth");
-        if (ConfigType.isTrue(foreign.get("peer-client-cert-auth"))
+        if (ConfigType.isTrue((String) flags.getProperty("peer-client-cert-auth"))
                 && text(ConfigSchema.CACERT).isEmpty()
                 && text(ConfigSchema.PEER_CACERT).isEmpty()) {
             (speaksTls() ? problems : warnings).add(SecurityRules.CERTIFICATES_NEED_AUTHORITIES);
         }
         if (!ignored.isEmpty()) {
-            warnings.add("accepted without effect in this version: " + String.join(", ", ignored));
+            warnings.add("ignored because not implemented: " + String.join(", ", ignored));
         }
     }
 
     private void addEnvironment(Map<String, String> environment) {
         Map<String, ConfigKey<?>> known = new LinkedHashMap<>();
-        ConfigSchema.rows().forEach(row -> known.put(row.environmentName(), row));
-        SourceTexts source = new SourceTexts();
+        ConfigSchema.rows().forEach(option -> known.put(option.environmentName(), option));
+        ConfigLayer source = new ConfigLayer();
         new TreeMap<>(environment)
                 .forEach(
                         (variable, text) -> {
-                            ConfigKey<?> row = known.get(variable);
-                            if (row != null) {
-                                source.add(row, text, variable);
+                            ConfigKey<?> option = known.get(variable);
+                            if (option != null) {
+                                source.add(option, text, variable);
                             } else if (variable.startsWith(ENVIRONMENT_PREFIX)
                                     && !variable.equals(JAVA_OPTIONS)) {
-                                // Only a warning: Kubernetes sets such variables for a service
-                                // that is called pd-node.
+                                // Only warn: Kubernetes sets such variables for a service named
+                                // pd-node.
                                 warnings.add(
                                         "unknown environment variable "
                                                 + variable
@@ -155,47 +157,41 @@ final class ConfigSources {
     }
 
     /**
-     * etcd's own variables count after this node's, so that what "etcdctl member add" prints can be
-     * exported as it is. Unknown ones are left alone: others use the prefix too.
-     *
-     * @return text by spelling of a flag of etcd that has no row
+     * Adds the {@code ETCD_*} variables below the {@code PD_NODE_*} variables, so that the output
+     * of {@code etcdctl member add} can be exported unchanged. Unknown variables cause no warning,
+     * because other programs use the prefix too.
      */
-    private Map<String, String> addEtcdEnvironment(Map<String, String> environment) {
-        Map<String, String> foreign = new LinkedHashMap<>();
+    private void addEtcdEnvironment(Map<String, String> environment) {
         if (environment.keySet().stream().noneMatch(name -> name.startsWith(ETCD_PREFIX))) {
-            return foreign;
+            return;
         }
-        SourceTexts source = new SourceTexts();
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
-            for (String spelling : row.etcdSpellings()) {
+        ConfigLayer source = new ConfigLayer();
+        for (ConfigKey<?> option : ConfigSchema.rows()) {
+            for (String spelling : option.etcdSpellings()) {
                 String variable = etcdVariable(spelling);
                 if (environment.containsKey(variable)) {
-                    source.add(row, environment.get(variable), variable);
+                    source.add(option, environment.get(variable), variable);
                 }
             }
         }
-        addLayer(source);
         for (String flag : ForeignKeys.etcdFlags()) {
             for (String spelling : List.of(flag, CommandLineReader.EXPERIMENTAL + flag)) {
-                // To etcd an empty variable is none.
+                // etcd treats an empty variable as unset.
                 Optional.ofNullable(environment.get(etcdVariable(spelling)))
                         .filter(text -> !text.isBlank())
-                        .ifPresent(text -> foreign.put(spelling, text));
+                        .ifPresent(text -> source.addUnimplemented(spelling, text));
             }
         }
-        return foreign;
+        addLayer(source);
     }
 
     private static String etcdVariable(String spelling) {
         return ETCD_PREFIX + spelling.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /**
-     * @param foreign gets flags of etcd that have no row, unless it has them already
-     */
-    private void addFile(String name, Map<String, String> foreign) {
+    private void addFile(String name) {
         Map<String, String> content = new LinkedHashMap<>();
-        boolean etcds;
+        boolean yaml;
         try {
             Path file = ConfigSchema.CONFIG.parse(name);
             ConfigFile.read(file)
@@ -207,38 +203,43 @@ final class ConfigSources {
                                     content.put(key, ConfigFile.text(value));
                                 }
                             });
-            etcds = ConfigFile.isYaml(file);
+            yaml = ConfigFile.isYaml(file);
         } catch (ConfigValueException e) {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
         }
         for (String[] keys : ForeignKeys.PD_OUTDATED) {
             if (content.containsKey(keys[1]) && content.remove(keys[0]) != null) {
-                warnings.add(keys[0] + " in " + name + " is outdated, " + keys[1] + " counts");
+                warnings.add(
+                        keys[0]
+                                + " in "
+                                + name
+                                + " is deprecated and ignored, because "
+                                + keys[1]
+                                + " is also set");
             }
         }
-        SourceTexts source = new SourceTexts();
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
-            for (String key : row.fileKeys()) {
+        ConfigLayer source = new ConfigLayer();
+        for (ConfigKey<?> option : ConfigSchema.rows()) {
+            for (String key : option.fileKeys()) {
                 String text = content.remove(key);
                 if (text != null) {
-                    source.add(row, text, key + " in " + name);
+                    source.add(option, text, key + " in " + name);
                 }
             }
         }
-        if (etcds) {
-            addEtcdKeys(content, name, source, foreign);
+        if (yaml) {
+            addEtcdKeys(content, name, source);
         }
         addLayer(source);
         originalFileKeys(content, name);
     }
 
-    /** Keys of etcd's file are its flags, but for those of certificates, which have two tables. */
-    private static void addEtcdKeys(
-            Map<String, String> content,
-            String file,
-            SourceTexts source,
-            Map<String, String> foreign) {
+    /**
+     * Adds the keys of an etcd YAML file. The keys equal etcd's flags, except that TLS and socket
+     * options are nested in sections.
+     */
+    private static void addEtcdKeys(Map<String, String> content, String file, ConfigLayer source) {
         for (String key : List.copyOf(content.keySet())) {
             String flag =
                     key.replaceFirst("^client-transport-security\\.(?=allowed)", "client-cert-")
@@ -246,13 +247,13 @@ final class ConfigSources {
                             .replaceFirst("^peer-transport-security\\.(?=allowed)", "peer-cert-")
                             .replaceFirst("^peer-transport-security\\.", "peer-")
                             .replaceFirst("^socket-options\\.", "socket-");
-            Optional<ConfigKey<?>> row = ConfigSchema.byFlag(flag);
-            if (row.isPresent()) {
-                source.add(row.get(), content.remove(key), key + " in " + file);
+            Optional<ConfigKey<?>> option = ConfigSchema.byFlag(flag);
+            if (option.isPresent()) {
+                source.add(option.get(), content.remove(key), key + " in " + file);
             } else if (ForeignKeys.ofEtcdFlag(flag).isPresent()) {
                 String text = content.remove(key);
                 if (!text.isEmpty()) {
-                    foreign.putIfAbsent(flag, text);
+                    source.addUnimplemented(flag, text);
                 }
             }
         }
@@ -283,13 +284,13 @@ final class ConfigSources {
                 (table, keys) ->
                         warnings.add(
                                 table
-                                        + "accepted without effect in this version: "
+                                        + "ignored because not implemented: "
                                         + String.join(", ", keys)));
     }
 
     private static Set<String> knownFileKeys() {
         Set<String> known = new LinkedHashSet<>();
-        ConfigSchema.rows().forEach(row -> known.addAll(row.fileKeys()));
+        ConfigSchema.rows().forEach(option -> known.addAll(option.fileKeys()));
         ForeignKeys.pdTables()
                 .forEach(
                         (table, keys) ->

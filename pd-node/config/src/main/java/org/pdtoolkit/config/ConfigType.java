@@ -16,18 +16,19 @@ import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * How the text of one configuration key becomes a value.
+ * The type of an option: a parser, and a description of the accepted values.
  *
- * <p>All sources (flag, environment, file, default) deliver text, so that one parser and one
- * message serve all of them. Instances are immutable and may be shared between threads.
+ * <p>All sources (flag, environment, file, default) supply strings, so they share one parser and
+ * its error messages. Instances are immutable and thread-safe.
  *
- * @param placeholder what stands for the value in help and manual, upper case
- * @param bounds the accepted values in words, unit included; empty if anything is accepted
- * @param parser from text to value
+ * @param placeholder the value's placeholder in the help and the man pages, such as {@code FILE}
+ * @param bounds a description of the accepted values, including the unit; empty if any value is
+ *     accepted
+ * @param parser converts a string to the value
  */
 record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
 
-    /** Turns text into a value or says why it cannot. */
+    /** Converts a string to a value, or throws with the reason why the string is invalid. */
     @FunctionalInterface
     interface Parser<T> {
         T parse(String text) throws ConfigValueException;
@@ -36,12 +37,12 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     private static final Pattern NAME = Pattern.compile("[^,=\\p{Cntrl}]+");
     private static final Pattern BACKEND_NAME = Pattern.compile("[a-z][a-z0-9-]*");
 
-    /** What Java puts for bytes that are no letter in the locale. */
+    /** The character that Java substitutes for bytes that are invalid in the locale's encoding. */
     private static final char LOST_LETTER = '\uFFFD';
 
     private static final int NAME_LENGTH_MAX = 255;
 
-    /** The oldest first. */
+    /** The supported TLS versions, oldest first. */
     static final List<String> TLS_VERSIONS = List.of("TLS1.2", "TLS1.3");
 
     private static final List<String> TRUE_WORDS = List.of("true", "1", "t", "on", "yes");
@@ -51,7 +52,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
         return new ConfigType<>(placeholder, "", text -> text);
     }
 
-    /** Words that may stand in a list. */
+    /** Returns the type for a comma-separated list of strings. */
     static ConfigType<List<String>> words(String placeholder) {
         return new ConfigType<>(placeholder + "[,...]", "", ListText::items);
     }
@@ -87,7 +88,10 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** A member's name: it becomes a directory name and the left side of {@code name=url}. */
+    /**
+     * Returns the type for a member name, which must be usable as a directory name and in {@code
+     * name=url}.
+     */
     static ConfigType<String> memberName() {
         return new ConfigType<>(
                 "NAME",
@@ -97,8 +101,8 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                         throw new ConfigValueException(
                                 "\""
                                         + text
-                                        + "\" has lost letters on its way: they need a locale that"
-                                        + " has them, such as LC_ALL=C.UTF-8");
+                                        + "\" has characters that the current locale cannot"
+                                        + " decode; set a UTF-8 locale, such as LC_ALL=C.UTF-8");
                     }
                     if (!NAME.matcher(text).matches() || text.length() > NAME_LENGTH_MAX) {
                         throw new ConfigValueException(
@@ -111,7 +115,10 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** A storage backend's name; which ones there are is known when it is opened. */
+    /**
+     * Returns the type for a storage backend name. Whether the backend exists is checked when the
+     * storage is opened.
+     */
     static ConfigType<String> backendName() {
         return new ConfigType<>(
                 "file|h2|NAME",
@@ -128,7 +135,10 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** {@code name=value[,name=value...]}, each name once; empty for none. */
+    /**
+     * Returns the type for {@code name=value[,name=value...]}. Names must be unique, and the list
+     * may be empty.
+     */
     static ConfigType<Map<String, String>> assignments() {
         return new ConfigType<>("NAME=VALUE[,...]", "", ConfigType::parseAssignments);
     }
@@ -165,8 +175,8 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                                         + text
                                         + "\": "
                                         + e.getReason()
-                                        + ". Letters beyond ASCII need a locale that has them,"
-                                        + " such as LC_ALL=C.UTF-8");
+                                        + ". Non-ASCII characters require a UTF-8 locale, such"
+                                        + " as LC_ALL=C.UTF-8");
                     }
                 });
     }
@@ -187,7 +197,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** Whether the text, which may be {@code null}, is one of the words for true. */
+    /** Returns whether the string means true. Accepts null. */
     static boolean isTrue(String text) {
         return text != null && TRUE_WORDS.contains(text.strip().toLowerCase(Locale.ROOT));
     }
@@ -206,9 +216,9 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** A whole number between the bounds, both included. */
-    static ConfigType<Long> count(long least, long most) {
-        String range = least + " to " + most;
+    /** Returns the type for an integer within inclusive bounds. */
+    static ConfigType<Long> count(long min, long max) {
+        String range = min + " to " + max;
         return new ConfigType<>(
                 "N",
                 range,
@@ -220,18 +230,18 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                         throw new ConfigValueException(
                                 "expected a whole number from " + range + ", got \"" + text + "\"");
                     }
-                    if (value < least || value > most) {
+                    if (value < min || value > max) {
                         throw new ConfigValueException("expected " + range + ", got " + text);
                     }
                     return value;
                 });
     }
 
-    /** A size in bytes; KB, MB and GB are powers of 1024, as pd-server reads them. */
-    static ConfigType<Long> bytes(long least, long most) {
+    /** Returns the type for a size in bytes. KB, MB and GB are powers of 1024, as in pd-server. */
+    static ConfigType<Long> bytes(long min, long max) {
         return new ConfigType<>(
                 "BYTES",
-                ByteSize.formatExact(least) + " to " + ByteSize.formatExact(most),
+                ByteSize.formatExact(min) + " to " + ByteSize.formatExact(max),
                 text -> {
                     long value;
                     try {
@@ -239,12 +249,12 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                     } catch (NumberFormatException e) {
                         throw new ConfigValueException(e.getMessage());
                     }
-                    if (value < least || value > most) {
+                    if (value < min || value > max) {
                         throw new ConfigValueException(
                                 "expected "
-                                        + ByteSize.formatExact(least)
+                                        + ByteSize.formatExact(min)
                                         + " to "
-                                        + ByteSize.formatExact(most)
+                                        + ByteSize.formatExact(max)
                                         + ", got \""
                                         + text
                                         + "\"");
@@ -253,7 +263,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** A size in bytes, or any negative number, which becomes -1. */
+    /** Returns the type for a size in bytes that also accepts any negative number, parsed as -1. */
     static ConfigType<Long> quota() {
         ConfigType<Long> size = bytes(0, Long.MAX_VALUE);
         return new ConfigType<>(
@@ -262,22 +272,25 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 text -> text.matches("-\\d+") ? Long.valueOf(-1) : size.parser().parse(text));
     }
 
-    /** A duration with unit, value in milliseconds. */
-    static ConfigType<Long> duration(long leastMillis, long mostMillis) {
-        return duration(leastMillis, mostMillis, false);
-    }
-
-    /** Like {@link #duration} and also a bare number of milliseconds, as etcd's flags take it. */
-    static ConfigType<Long> durationOrMillis(long leastMillis, long mostMillis) {
-        return duration(leastMillis, mostMillis, true);
+    /** Returns the type for a duration with a unit, parsed as milliseconds. */
+    static ConfigType<Long> duration(long minMillis, long maxMillis) {
+        return duration(minMillis, maxMillis, false);
     }
 
     /**
-     * A duration of up to a year, or a bare number of nanoseconds as in etcd's YAML.
-     *
-     * @param standard the duration that 0 stands for
+     * Like {@link #duration}, but also accepts a bare number of milliseconds, as etcd's flags do.
      */
-    static ConfigType<Long> durationOrNanos(String standard) {
+    static ConfigType<Long> durationOrMillis(long minMillis, long maxMillis) {
+        return duration(minMillis, maxMillis, true);
+    }
+
+    /**
+     * Returns the type for a duration of up to a year. A bare number means nanoseconds, as in
+     * etcd's YAML.
+     *
+     * @param fallback the default duration, which replaces 0
+     */
+    static ConfigType<Long> durationOrNanos(String fallback) {
         ConfigType<Long> duration = duration(0, 365 * 86_400_000L);
         return new ConfigType<>(
                 duration.placeholder(),
@@ -286,29 +299,30 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                     long millis =
                             duration.parser()
                                     .parse(ConfigDuration.isWholeNumber(text) ? text + "ns" : text);
-                    return millis == 0 ? ConfigDuration.parseMillis(standard) : millis;
+                    return millis == 0 ? ConfigDuration.parseMillis(fallback) : millis;
                 });
     }
 
-    /** Any duration; the code that uses it keeps to the bounds, as PD does. */
-    static ConfigType<Long> durationWithin(long leastMillis, long mostMillis) {
+    /**
+     * Returns a duration type whose bounds are documented but not enforced. The caller clamps the
+     * value, as PD does.
+     */
+    static ConfigType<Long> durationWithin(long minMillis, long maxMillis) {
         return new ConfigType<>(
                 "DURATION",
-                GoDuration.formatCompact(leastMillis)
-                        + " to "
-                        + GoDuration.formatCompact(mostMillis),
+                GoDuration.formatCompact(minMillis) + " to " + GoDuration.formatCompact(maxMillis),
                 ConfigDuration::parseWholeMillis);
     }
 
-    private static ConfigType<Long> duration(long least, long most, boolean bareMillis) {
-        String range = GoDuration.formatCompact(least) + " to " + GoDuration.formatCompact(most);
+    private static ConfigType<Long> duration(long min, long max, boolean bareMillis) {
+        String range = GoDuration.formatCompact(min) + " to " + GoDuration.formatCompact(max);
         return new ConfigType<>(
                 "DURATION",
                 range,
                 text -> {
                     boolean bare = bareMillis && ConfigDuration.isWholeNumber(text);
                     long value = ConfigDuration.parseMillis(bare ? text + "ms" : text);
-                    if (value < least || value > most) {
+                    if (value < min || value > max) {
                         throw new ConfigValueException(
                                 "expected " + range + ", got \"" + text + "\"");
                     }
@@ -316,27 +330,32 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** URLs to bind: scheme, IP address and port, nothing after it. */
+    /**
+     * Returns the type for listen URLs, which consist of only a scheme, an IP address and a port.
+     */
     static ConfigType<List<URI>> listenUrls() {
         return new ConfigType<>(
                 "URL[,URL...]",
-                "http or https, an IP address or localhost, a port",
+                "http or https URLs with an IP address or localhost, and a port",
                 text -> Urls.parseList(text, true));
     }
 
-    /** URLs that others use to reach this member: scheme, host and port, nothing after it. */
+    /** Returns the type for advertised URLs, which consist of only a scheme, a host and a port. */
     static ConfigType<List<URI>> urls() {
         return new ConfigType<>(
                 "URL[,URL...]",
-                "http or https, a host, a port",
+                "http or https URLs with a host and a port",
                 text -> Urls.parseList(text, false));
     }
 
-    /** Where another cluster is reached: URLs as {@link #urls} takes them, or host:port each. */
+    /**
+     * Returns the type for the endpoints of another cluster, each a URL as in {@link #urls} or
+     * {@code host:port}.
+     */
     static ConfigType<List<String>> endpoints() {
         return new ConfigType<>(
                 "HOST:PORT|URL[,...]",
-                "a host and a port each",
+                "endpoints with a host and a port",
                 text -> {
                     List<String> endpoints = new ArrayList<>();
                     for (String item : ListText.items(text)) {
@@ -352,25 +371,26 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 });
     }
 
-    /** {@code http(s)://host[:port]/token}: a registry and the place of a cluster in it. */
+    /** Returns the type for a v2 discovery URL, {@code http(s)://host[:port]/token}. */
     static ConfigType<URI> tokenUrl() {
-        return new ConfigType<>("URL", "http or https, a host, a path", Urls::parseTokenUrl);
+        return new ConfigType<>(
+                "URL", "an http or https URL with a host and a path", Urls::parseTokenUrl);
     }
 
-    /** A domain, or {@code dns://server[:port]/domain}. */
+    /** Returns the type for a DNS domain or {@code dns://server[:port]/domain}. */
     static ConfigType<URI> domain() {
         return new ConfigType<>("DOMAIN", "", Urls::parseDomain);
     }
 
-    /** Where running members are asked: {@link #urls}, or none. */
+    /** Like {@link #urls}, but also accepts an empty list. */
     static ConfigType<List<URI>> clientUrls() {
         return new ConfigType<>(
                 "URL[,URL...]",
-                "http or https, a host, a port",
+                "http or https URLs with a host and a port",
                 text -> text.isEmpty() ? List.of() : Urls.parseList(text, false));
     }
 
-    /** {@code host:port}, or a URL as {@link #urls} takes it. */
+    /** Returns the type for one address: {@code host:port}, or a URL as in {@link #urls}. */
     static ConfigType<URI> address() {
         return new ConfigType<>(
                 "HOST:PORT",
@@ -378,8 +398,8 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 text -> Urls.parse(text.contains("://") ? text : "http://" + text, false));
     }
 
-    /** {@code name=url[,name=url...]}; a name may occur several times. */
+    /** Returns the type for {@code name=url[,name=url...]}. A name may occur several times. */
     static ConfigType<Map<String, List<String>>> initialCluster() {
-        return new ConfigType<>("NAME=URL[,...]", "each URL once", InitialClusterText::parse);
+        return new ConfigType<>("NAME=URL[,...]", "no duplicate URLs", InitialClusterText::parse);
     }
 }

@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a member without data asks who founds the cluster with it. */
+/** Specifies how a member without data discovers the other initial members. */
 public sealed interface DiscoverySettings {
 
     /**
-     * A registry in the keys of a running cluster.
+     * Discovery through the key-value store of a running cluster (etcd's v3 discovery).
      *
-     * @param endpoints host:port or URL each
-     * @param token name of the cluster there
-     * @param login to authenticate with
+     * @param endpoints the discovery cluster's endpoints, each {@code host:port} or a URL
+     * @param token identifies the new cluster in the discovery cluster
+     * @param login the credentials for the discovery cluster
      */
     record Registry(
             List<String> endpoints,
@@ -23,7 +23,7 @@ public sealed interface DiscoverySettings {
             Times times)
             implements DiscoverySettings {}
 
-    /** User and password. */
+    /** Credentials. {@code toString} omits the password. */
     record Login(String user, String password) {
         @Override
         public String toString() {
@@ -32,12 +32,13 @@ public sealed interface DiscoverySettings {
     }
 
     /**
-     * How endpoints are spoken to.
+     * TLS settings for discovery endpoints.
      *
-     * @param plainText whether host:port means plain text
-     * @param acceptAnyCertificate for tests only
-     * @param authorities PEM file, those of the system by default
-     * @param cert PEM file of the certificate to show; present if and only if key is
+     * @param plainText whether endpoints given as {@code host:port} are used without TLS
+     * @param acceptAnyCertificate whether to skip certificate verification; for testing only
+     * @param authorities the PEM file with the CA certificates; if empty, the system's CAs are used
+     * @param cert the PEM file with the client certificate; present if and only if {@code key} is
+     *     present
      */
     record Transport(
             boolean plainText,
@@ -46,24 +47,24 @@ public sealed interface DiscoverySettings {
             Optional<Path> cert,
             Optional<Path> key) {}
 
-    /** Bounds of waiting for an endpoint, milliseconds. */
+    /** Timeouts and keepalive settings for discovery endpoints, in milliseconds. */
     record Times(
             long dialMillis, long requestMillis, long keepaliveMillis, long keepaliveTimeout) {}
 
     /**
-     * A registry behind a token URL.
+     * Discovery through a token URL (etcd's v2 discovery).
      *
-     * @param proxy HTTP proxy on the way
-     * @param fallBackToProxy whether a full cluster makes a proxy of this node
+     * @param proxy the HTTP proxy to use
+     * @param fallBackToProxy whether the node runs as a proxy if the cluster is already full
      */
     record TokenUrl(URI url, Optional<URI> proxy, boolean fallBackToProxy)
             implements DiscoverySettings {}
 
     /**
-     * SRV records.
+     * Discovery through DNS SRV records.
      *
      * @param domain {@code dns:///domain} or {@code dns://server[:port]/domain}
-     * @param service suffix of the service's name
+     * @param service the suffix of the service name
      */
     record Srv(URI domain, Optional<String> service) implements DiscoverySettings {}
 }

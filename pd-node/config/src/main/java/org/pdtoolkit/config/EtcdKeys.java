@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.config.ConfigKey.Group;
 
-/** Rows of {@link ConfigSchema} for etcd's flags of the client port and the log. */
+/** The options in {@link ConfigSchema} that implement etcd's client port and logging flags. */
 public final class EtcdKeys {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();
     private static final Set<String> STREAMS =
@@ -26,7 +26,8 @@ public final class EtcdKeys {
             keepalive(
                     "grpc-keepalive-min-time",
                     "5s",
-                    "Shortest interval at which a gRPC client may ping; 0 means the default.");
+                    "Minimum interval between keepalive pings from a gRPC client; 0"
+                            + " means the default.");
 
     public static final ConfigKey<Long> GRPC_KEEPALIVE_INTERVAL =
             keepalive(
@@ -39,30 +40,32 @@ public final class EtcdKeys {
             keepalive(
                     "grpc-keepalive-timeout",
                     "20s",
-                    "Time for the response to that ping before the connection is closed; 0 means"
-                            + " the default.");
+                    "Time to wait for the response to a keepalive ping before closing"
+                            + " the connection; 0 means the default.");
 
     public static final ConfigKey<Long> MAX_CONCURRENT_STREAMS =
             key("max-concurrent-streams", ConfigType.count(0, 0xffff_ffffL), Group.STORAGE)
                     .defaults("0")
                     .doc(
-                            "Concurrent gRPC calls on one client connection, at most 100000; 0"
-                                    + " means 1000, with etcd-only 100000.")
+                            "Maximum number of concurrent gRPC calls per client"
+                                    + " connection, up to 100000. 0 means 1000, or 100000 with"
+                                    + " etcd-only.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> LOG_OUTPUTS =
             key("log-outputs", ConfigType.words("TARGET"), Group.LOG)
                     .alias("log-output")
                     .doc(
-                            "etcd's form of log-file: the first file in the list is used. default,"
-                                    + " stderr, stdout and systemd/journal mean standard error.")
+                            "etcd's equivalent of log-file; the first file in the list"
+                                    + " is used. The targets default, stderr, stdout and"
+                                    + " systemd/journal all mean standard error.")
                     .into(LIST::add);
 
     static final ConfigKey<Boolean> DEBUG =
             key("debug", ConfigType.bool(), Group.LOG)
                     .defaults("false")
                     .reloadable()
-                    .doc("The same as log-level debug.")
+                    .doc("Same as log-level=debug.")
                     .into(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);

@@ -8,23 +8,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Flags of etcd and file keys of pd-server that this node knows but does not use, so that both
- * originals' command lines and files start it.
+ * Lists the etcd flags and pd-server file keys that pd-node recognizes but does not implement, so
+ * that existing command lines and files still work.
  *
- * <p>A key without effect on safety is accepted with a warning. One that makes PD or etcd stricter,
- * such as a list of allowed certificate names, is refused unless it is switched off: going on
- * without it would be less secure than the user asked for.
+ * <p>An option that does not affect security is accepted with a warning. A security option, such as
+ * {@code auto-tls} or encryption at rest, is rejected unless it is disabled, because ignoring it
+ * would make the node less secure than the user requested.
  *
- * <p>Names are facts of etcd 3.4 to 3.6 (its help text) and of pd-server 8 (its configuration
- * types).
+ * <p>The names come from the help of etcd 3.4 to 3.6 and the configuration types of pd-server 8.
  */
 public final class ForeignKeys {
 
-    /** What happens when the key is set. */
+    /** How pd-node handles an unimplemented option. */
     enum Effect {
-        /** Accepted, with a warning. */
+        /** The option is accepted with a warning. */
         IGNORED,
-        /** Refused as not supported yet, unless the value is empty, off or PD or etcd's default. */
+        /**
+         * The option is rejected as not supported, unless its value is empty, disabled, or the
+         * default of PD or etcd.
+         */
         REFUSED
     }
 
@@ -58,7 +60,7 @@ public final class ForeignKeys {
                     "bootstrap-defrag-threshold-megabytes",
                     "client-cert-file",
                     "client-key-file",
-                    // Those of etcd 0.4, which 3.5 still takes without a word.
+                    // Flags of etcd 0.4, which etcd 3.5 still accepts silently.
                     "cluster-active-size",
                     "cluster-remove-delay",
                     "cluster-sync-interval",
@@ -96,25 +98,28 @@ public final class ForeignKeys {
                     "warning-apply-duration",
                     "warning-unary-request-duration");
 
-    /** Flags that make etcd stricter, with the values that leave it as it is. */
+    /** Unsupported etcd security flags, each with the values that disable it. */
     private static final Map<String, List<String>> ETCD_STRICTER =
             Map.ofEntries(
                     Map.entry("auto-tls", List.of("false")),
                     Map.entry("peer-auto-tls", List.of("false")));
 
-    /** Those of them that mean nothing where nothing speaks TLS. */
+    /** The unsupported security flags that matter only if a listener uses TLS. */
     private static final Set<String> ONLY_WITH_TLS = Set.of("auto-tls", "peer-auto-tls");
 
     private static final Map<String, List<String>> PD_STRICTER =
             Map.of("security.encryption.data-encryption-method", List.of("plaintext"));
 
-    /** Flat keys of PD's first files, each with the one that counts if both are there. */
+    /** Pairs of a deprecated top-level PD key and its replacement, which wins if both are set. */
     static final List<String[]> PD_OUTDATED =
             List.of(
                     new String[] {"log-level", "log.level"},
                     new String[] {"log-file", "log.file.filename"});
 
-    /** Tables of pd-server's file and their keys; a star stands for any key below. */
+    /**
+     * The ignored keys of pd-server's file, by table. An asterisk matches any key in the table or
+     * its subtables.
+     */
     private static final Map<String, String> PD_KEYS =
             Map.ofEntries(
                     Map.entry(
@@ -169,7 +174,7 @@ public final class ForeignKeys {
 
     private ForeignKeys() {}
 
-    /** What etcd's flag does here; empty if etcd has no such flag. */
+    /** Returns how an unimplemented etcd flag is handled, or empty if the flag is not listed. */
     static Optional<Effect> ofEtcdFlag(String spelling) {
         String plain = plain(spelling);
         if (ETCD_STRICTER.containsKey(plain)) {
@@ -179,7 +184,10 @@ public final class ForeignKeys {
         return known ? Optional.of(Effect.IGNORED) : Optional.empty();
     }
 
-    /** What pd-server's dotted key does here; empty if its file has no such key. */
+    /**
+     * Returns how an unimplemented pd-server file key is handled, or empty if the key is not
+     * listed.
+     */
     static Optional<Effect> ofFileKey(String dotted) {
         if (PD_STRICTER.containsKey(dotted)) {
             return Optional.of(Effect.REFUSED);
@@ -198,18 +206,21 @@ public final class ForeignKeys {
         return Optional.empty();
     }
 
-    /** Returns whether a dotted key is meant as a replicated setting, known or not. */
+    /**
+     * Returns whether a dotted key belongs to the replicated settings, even if no such setting
+     * exists.
+     */
     static boolean isClusterSetting(String dotted) {
         return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && ofFileKey(dotted).isEmpty();
     }
 
-    /** Whether the value leaves a {@link Effect#REFUSED} key switched off. */
+    /** Returns whether the value disables a {@link Effect#REFUSED} option. */
     static boolean isOff(String key, String value) {
         List<String> off = PD_STRICTER.getOrDefault(key, ETCD_STRICTER.get(plain(key)));
         return value.isEmpty() || (off != null && off.contains(value));
     }
 
-    /** Whether a {@link Effect#REFUSED} key has no effect on a node without TLS. */
+    /** Returns whether a {@link Effect#REFUSED} option has no effect on a node without TLS. */
     static boolean needsTls(String key) {
         return ONLY_WITH_TLS.contains(plain(key));
     }
@@ -218,7 +229,7 @@ public final class ForeignKeys {
         return ETCD_SWITCHES.contains(plain(spelling));
     }
 
-    /** Every spelling of etcd's flags, sorted, for the parser, the manual and suggestions. */
+    /** Returns the unimplemented etcd flags, sorted. */
     public static Set<String> etcdFlags() {
         Set<String> flags = new TreeSet<>(ETCD_VALUES);
         flags.addAll(ETCD_SWITCHES);
@@ -226,7 +237,7 @@ public final class ForeignKeys {
         return flags;
     }
 
-    /** Dotted keys of pd-server's file by table, both sorted. */
+    /** Returns the ignored keys of pd-server's file by table, with tables and keys sorted. */
     static Map<String, List<String>> pdTables() {
         Map<String, List<String>> tables = new TreeMap<>();
         PD_KEYS.forEach(
@@ -235,7 +246,10 @@ public final class ForeignKeys {
         return tables;
     }
 
-    /** etcd 3.5 spells young flags with a prefix that 3.6 drops; both are the same flag. */
+    /**
+     * Removes the {@code experimental-} prefix, which etcd 3.5 has on flags that 3.6 accepts
+     * without it.
+     */
     private static String plain(String spelling) {
         return spelling.startsWith(CommandLineReader.EXPERIMENTAL)
                 ? spelling.substring(CommandLineReader.EXPERIMENTAL.length())

@@ -6,71 +6,74 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.pdtoolkit.config.ConfigKey.Group;
 
-/** What {@code --help} and {@code -V} print, made from the {@link ConfigSchema}. */
+/** Generates the output of {@code --help} and {@code -V} from the {@link ConfigSchema}. */
 final class HelpText {
     private static final int WIDTH = 80;
     private static final int INDENT = 6;
 
     private HelpText() {}
 
-    /** Every flag with its default, by chapter, at most 80 columns wide. */
+    /**
+     * Returns the help: every flag with its default, grouped by section and wrapped at 80 columns.
+     */
     static String help() {
         StringBuilder text = new StringBuilder();
         text.append("Usage: pd-node [flags]\n\n");
         wrap(
                 text,
                 0,
-                "Runs one member of a Placement Driver cluster. Every flag is also a variable"
-                        + " PD_NODE_<NAME> in the environment and a key in the file that --config"
-                        + " names; a flag wins over the environment, the environment over the"
-                        + " file.");
+                "Runs one member of a Placement Driver cluster. Every flag can also be"
+                        + " set as the environment variable PD_NODE_<NAME> or as a key in the"
+                        + " --config file. Flags override the environment, and the environment"
+                        + " overrides the file.");
         text.append('\n');
         wrap(
                 text,
                 0,
-                "'pd-node storage --help' tells how to look into, check, copy and convert the data"
-                        + " dir of a stopped node.");
-        text.append("\nExample: a cluster of one on this machine, data in ./default.pd1\n");
+                "To inspect, verify, copy or convert the data directory of a stopped"
+                        + " node, see 'pd-node storage --help'.");
+        text.append(
+                "\nExample: a one-member cluster on this machine, with data in ./default.pd1\n");
         text.append("  pd-node --name pd1\n");
         for (Group group : Group.values()) {
             text.append('\n').append(group.title()).append(":\n");
-            for (ConfigKey<?> row : ConfigSchema.rows()) {
-                if (row.group() == group) {
-                    flag(text, row);
+            for (ConfigKey<?> option : ConfigSchema.rows()) {
+                if (option.group() == group) {
+                    flag(text, option);
                 }
             }
         }
         text.append("\nOther:\n");
         text.append("  -V, --version\n").append("      Print the version and exit.\n");
-        text.append("  -h, --help\n").append("      Print this text and exit.\n\n");
+        text.append("  -h, --help\n").append("      Print this help and exit.\n\n");
         wrap(
                 text,
                 0,
-                "etcd's spellings of these flags are accepted, also as variables ETCD_<NAME>, and"
-                        + " its other flags too, with a warning where they have no effect: see"
-                        + " pd-node(8).");
+                "etcd's names for these flags and its ETCD_<NAME> variables are"
+                        + " accepted too. Other etcd flags are accepted with a warning if they"
+                        + " have no effect. See pd-node(8).");
         text.append('\n');
         wrap(
                 text,
                 0,
-                "Exit codes: 0 stopped on request, 1 failed, 2 the configuration has problems, 10"
-                        + " it asks for something that is not supported yet.");
+                "Exit codes: 0 normal shutdown, 1 failure, 2 invalid configuration, 10"
+                        + " the configuration uses a feature that is not supported yet.");
         return text.toString();
     }
 
-    private static void flag(StringBuilder text, ConfigKey<?> row) {
+    private static void flag(StringBuilder text, ConfigKey<?> option) {
         text.append("  ");
-        if (row.letter() != 0) {
-            text.append('-').append(row.letter()).append(", ");
+        if (option.letter() != 0) {
+            text.append('-').append(option.letter()).append(", ");
         }
-        text.append("--").append(row.name());
-        if (!row.isSwitch()) {
-            text.append(' ').append(row.placeholder());
+        text.append("--").append(option.name());
+        if (!option.isSwitch()) {
+            text.append(' ').append(option.placeholder());
         }
         text.append('\n');
-        String shown = row.shownDefault();
-        boolean says = !shown.isEmpty() && !(row.isSwitch() && shown.equals("false"));
-        wrap(text, INDENT, row.doc() + (says ? " Default: " + shown + "." : ""));
+        String shown = option.shownDefault();
+        boolean says = !shown.isEmpty() && !(option.isSwitch() && shown.equals("false"));
+        wrap(text, INDENT, option.doc() + (says ? " Default: " + shown + "." : ""));
     }
 
     private static void wrap(StringBuilder text, int indent, String sentences) {
@@ -93,7 +96,10 @@ final class HelpText {
         text.append('\n');
     }
 
-    /** The first line is spelled as pd-server's, which deployment tools read. */
+    /**
+     * Returns the version output. The first line matches pd-server's, because deployment tools
+     * parse it.
+     */
     static String version() {
         return "Release Version: "
                 + release()
@@ -102,7 +108,7 @@ final class HelpText {
                 + "\n";
     }
 
-    /** Version of this build as in the pom, with the {@code v} that PD's versions carry. */
+    /** Returns the Maven version of this build, prefixed with {@code v} like PD's versions. */
     static String release() {
         Properties properties = new Properties();
         try (InputStream in = HelpText.class.getResourceAsStream("version.properties")) {

@@ -6,15 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code name=url[,name=url...]}; a name may occur several times, a URL only once. */
+/**
+ * Parses {@code name=url[,name=url...]}. A name may occur several times, but URLs must be unique.
+ */
 public final class InitialClusterText {
 
     private InitialClusterText() {}
 
     /**
-     * Peer URLs by name, both in the order given.
+     * Returns the peer URLs by member name, in the order given.
      *
-     * @throws ConfigValueException naming every bad entry
+     * @throws ConfigValueException with a message that lists every invalid entry
      */
     public static Map<String, List<String>> parse(String text) throws ConfigValueException {
         Map<String, List<String>> members = new LinkedHashMap<>();

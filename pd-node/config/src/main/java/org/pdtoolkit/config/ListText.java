@@ -3,11 +3,11 @@ package org.pdtoolkit.config;
 import java.util.Arrays;
 import java.util.List;
 
-/** Lists as people and scripts write them: blanks and line breaks around items, stray commas. */
+/** Splits comma-separated lists, tolerating whitespace around items and extra commas. */
 final class ListText {
     private ListText() {}
 
-    /** What stands between the commas; at least one item, which is empty if there is nothing. */
+    /** Returns the non-blank items, or a single empty string if there are none. */
     static List<String> items(String text) {
         List<String> items =
                 Arrays.stream(text.split(","))

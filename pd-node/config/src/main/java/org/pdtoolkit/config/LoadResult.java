@@ -2,23 +2,24 @@ package org.pdtoolkit.config;
 
 import java.util.List;
 
-/** What a command line, the environment and a file amount to: a node to start, or an answer. */
+/** The result of loading the configuration: either start a node, or print a message and exit. */
 public sealed interface LoadResult {
 
-    /** Exit code after help, version and a configuration without problems. */
+    /** The exit code after help, version or a successful configuration check. */
     int EXIT_OK = 0;
 
-    /** Exit code when the configuration has problems. */
+    /** The exit code for an invalid configuration. */
     int EXIT_USAGE = 2;
 
-    /** Exit code when the configuration is fine but asks for what does not exist yet. */
+    /** The exit code for a valid configuration that uses an unsupported feature. */
     int EXIT_NOT_SUPPORTED_YET = 10;
 
     /**
-     * Start a node.
+     * The node should start.
      *
-     * @param config checked as far as that is possible without touching the data directory
-     * @param warnings one sentence each, to be logged once the log is set up
+     * @param config the configuration, validated as far as possible without opening the data
+     *     directory
+     * @param warnings messages to log once logging is initialized
      */
     record Start(NodeConfig config, List<String> warnings) implements LoadResult {
         public Start {
@@ -27,11 +28,11 @@ public sealed interface LoadResult {
     }
 
     /**
-     * Print and exit.
+     * The process should print a message and exit.
      *
-     * @param code exit code of the process
-     * @param stdoutText for standard output, with final line break, may be empty
-     * @param stderrText for standard error, with final line break, may be empty
+     * @param code the exit code
+     * @param stdoutText the standard output, either empty or ending in a newline
+     * @param stderrText the standard error output, either empty or ending in a newline
      */
     record Exit(int code, String stdoutText, String stderrText) implements LoadResult {}
 }

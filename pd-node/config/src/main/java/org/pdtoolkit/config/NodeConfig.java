@@ -21,16 +21,17 @@ import org.pdtoolkit.config.DiscoverySettings.TokenUrl;
 import org.pdtoolkit.config.DiscoverySettings.Transport;
 
 /**
- * The checked configuration of one node. Immutable; may be shared between threads.
+ * The validated configuration of a node. Immutable and thread-safe.
  *
- * <p>Every value was parsed by its row in {@link ConfigSchema} and has passed {@link ConfigRules}.
- * A value that was not given is the row's default, or derived from other values as the row says.
+ * <p>Every value was parsed by its option in {@link ConfigSchema} and has passed {@link
+ * ConfigRules}. An option that the user did not set has its default, which may be derived from
+ * other options.
  */
 public final class NodeConfig {
-    /** What a quota of 0 means: PD's own, */
+    /** PD's default quota, used when the option is 0. */
     private static final long DEFAULT_QUOTA_BYTES = 8L << 30;
 
-    /** and etcd's. */
+    /** etcd's default quota, used when the option is 0 in etcd-only mode. */
     private static final long ETCD_QUOTA_BYTES = 2L << 30;
 
     private static final int HEARTBEAT_TICKS = 1;
@@ -43,24 +44,25 @@ public final class NodeConfig {
     private final Map<String, Object> clusterSettings;
 
     /**
-     * Files of the TLS set-up, PEM each.
+     * The PEM files for TLS.
      *
-     * @param caCert authorities of clients and peers; present means both must show a certificate
-     * @param cert this member's certificate chain; present if and only if key is
+     * @param caCert the CA certificates; if present, clients and peers must present a certificate
+     * @param cert this member's certificate chain; present if and only if {@code key} is present
      * @param key this member's private key
      */
     public record Security(Optional<Path> caCert, Optional<Path> cert, Optional<Path> key) {}
 
     /**
-     * How clients log in.
+     * Client authentication settings.
      *
-     * @param tokenTtlSeconds of simple tokens, since their last use
-     * @param certificateNames whether the common name of a client's certificate is its user
+     * @param tokenTtlSeconds the lifetime of a simple token since its last use
+     * @param certificateNames whether the common name of a client certificate is used as the user
+     *     name
      */
     public record Auth(
             AuthToken token, long tokenTtlSeconds, int bcryptCost, boolean certificateNames) {}
 
-    /** Whether this node is a member or passes requests on, and which. */
+    /** Whether the node runs as a member, a proxy or a read-only proxy. */
     public enum ProxyMode {
         OFF,
         ON,
@@ -68,14 +70,14 @@ public final class NodeConfig {
     }
 
     /**
-     * What matters in proxy mode.
+     * Proxy mode settings.
      *
-     * @param endpoints client URLs to ask for the members; empty to ask peer URLs
-     * @param failureWait how long a member that could not be reached is left alone
-     * @param refresh between two looks at who the members are
-     * @param dial time to connect
-     * @param write time without progress of a request
-     * @param read time without progress of an answer; zero for any
+     * @param endpoints the client URLs that provide the member list; if empty, peer URLs are used
+     * @param failureWait the delay before an unreachable member is retried
+     * @param refresh the refresh interval of the member list
+     * @param dial the connect timeout
+     * @param write the maximum time without progress while sending a request
+     * @param read the maximum time without progress while reading a response; zero means no limit
      */
     public record Proxy(
             ProxyMode mode,
@@ -86,7 +88,9 @@ public final class NodeConfig {
             Duration write,
             Duration read) {}
 
-    /** Takes values as parsed by their rows; the loader is the only caller. */
+    /**
+     * Creates a configuration from parsed values. Only {@link ConfigLoader} calls this constructor.
+     */
     NodeConfig(Map<ConfigKey<?>, Object> values, Map<String, Object> clusterSettings) {
         this.values = new LinkedHashMap<>(values);
         this.clusterSettings = Collections.unmodifiableMap(new LinkedHashMap<>(clusterSettings));
@@ -100,61 +104,61 @@ public final class NodeConfig {
         return clusterSettings;
     }
 
-    /** The value of any row; empty if it is unset and has no default. */
-    // Only ConfigLoader fills the map, each value with what the row's own parser returned.
+    /** Returns an option's value, or empty if the option is unset and has no default. */
+    // The cast is safe: ConfigLoader stores only values returned by the option's own parser.
     @SuppressWarnings("unchecked")
-    public <T> Optional<T> find(ConfigKey<T> row) {
-        return Optional.ofNullable((T) values.get(row));
+    public <T> Optional<T> find(ConfigKey<T> option) {
+        return Optional.ofNullable((T) values.get(option));
     }
 
-    private <T> T get(ConfigKey<T> row) {
-        return find(row).orElseThrow();
+    private <T> T get(ConfigKey<T> option) {
+        return find(option).orElseThrow();
     }
 
-    /** Name of this member. */
+    /** Returns the name of this member. */
     public String name() {
         return get(ConfigSchema.NAME);
     }
 
-    /** Directory of this member's data; need not exist. */
+    /** Returns the data directory, which may not exist yet. */
     public Path dataDir() {
         return get(ConfigSchema.DATA_DIR);
     }
 
-    /** URLs to listen on for clients: scheme, IP address or localhost, port. */
+    /** Returns the client listen URLs. Each host is an IP address or localhost. */
     public List<URI> clientUrls() {
         return get(ConfigSchema.CLIENT_URLS);
     }
 
-    /** URLs to listen on for HTTP alone, mostly none. */
+    /** Returns the HTTP-only listen URLs; usually empty. */
     public List<URI> clientHttpUrls() {
         return find(ConfigSchema.CLIENT_HTTP_URLS).orElse(List.of());
     }
 
-    /** Client URLs to tell others. */
+    /** Returns the advertised client URLs. */
     public List<URI> advertiseClientUrls() {
         return get(ConfigSchema.ADVERTISE_CLIENT_URLS);
     }
 
-    /** URLs to listen on for other members: scheme, IP address or localhost, port. */
+    /** Returns the peer listen URLs. Each host is an IP address or localhost. */
     public List<URI> peerUrls() {
         return get(ConfigSchema.PEER_URLS);
     }
 
-    /** Peer URLs to tell others. */
+    /** Returns the advertised peer URLs. */
     public List<URI> advertisePeerUrls() {
         return get(ConfigSchema.ADVERTISE_PEER_URLS);
     }
 
     /**
-     * Peer URLs by member name in the order given, empty if they are to be discovered; of use only
-     * for a member without data.
+     * Returns the initial members' peer URLs by name, in the order given, or an empty map if
+     * discovery is used. Only a member without data uses this value.
      */
     public Map<String, List<String>> initialCluster() {
         return find(ConfigSchema.INITIAL_CLUSTER).orElse(Map.of());
     }
 
-    /** Where to ask for the initial cluster; empty if it is configured. */
+    /** Returns the discovery settings, or empty if the initial cluster is configured statically. */
     public Optional<DiscoverySettings> discovery() {
         Optional<DiscoverySettings> srv =
                 find(ConfigSchema.DISCOVERY_SRV)
@@ -192,7 +196,10 @@ public final class NodeConfig {
                         get(ConfigSchema.DISCOVERY_KEEPALIVE_TIMEOUT)));
     }
 
-    /** With a password of its own the whole text is the user, as in etcd. */
+    /**
+     * Parses {@code user[:password]}. If {@code discovery-password} is set, the whole value is the
+     * user name, as in etcd.
+     */
     private Optional<Login> discoveryLogin() {
         Optional<String> password = find(ConfigSchema.DISCOVERY_PASSWORD);
         return find(ConfigSchema.DISCOVERY_USER)
@@ -206,92 +213,103 @@ public final class NodeConfig {
                         });
     }
 
-    /** {@code new} or {@code existing}; of use only for a member without data. */
+    /** Returns {@code new} or {@code existing}. Only a member without data uses this value. */
     public String initialClusterState() {
         return get(ConfigSchema.INITIAL_CLUSTER_STATE);
     }
 
-    /** Client URLs of a cluster to join; of use only for a member without data. */
+    /**
+     * Returns the client URLs of the cluster to join. Only a member without data uses this value.
+     */
     public Optional<List<URI>> join() {
         return find(ConfigSchema.JOIN).filter(urls -> !urls.isEmpty());
     }
 
-    /** Whether a change of members that could cost the quorum is refused. */
+    /** Returns whether to reject membership changes that could cause a loss of quorum. */
     public boolean strictReconfigCheck() {
         return get(ConfigSchema.STRICT_RECONFIG_CHECK);
     }
 
-    /** Learners that the cluster takes at one time. */
+    /** Returns the maximum number of learners in the cluster. */
     public int maxLearners() {
         return Math.toIntExact(get(ConfigSchema.MAX_LEARNERS));
     }
 
-    /** URLs with addresses for names; one that does not resolve stays as it is. */
+    /**
+     * Returns the URLs with host names replaced by IP addresses. A URL whose host does not resolve
+     * is unchanged.
+     */
     public static Set<String> resolved(Set<String> urls) {
         return ConfigRules.resolved(urls);
     }
 
-    /** Whether to go on as the only member with the data of a lost cluster. */
+    /** Returns whether to restart as a one-member cluster with the existing data. */
     public boolean forceNewCluster() {
         return get(ConfigSchema.FORCE_NEW_CLUSTER);
     }
 
-    /** Part of cluster and member ids. */
+    /** Returns the token from which the cluster and member ids are derived. */
     public String initialClusterToken() {
         return get(ConfigSchema.INITIAL_CLUSTER_TOKEN);
     }
 
-    /** Whether to run without any Placement Driver service. */
+    /** Returns whether to run as a plain etcd server, without PD services. */
     public boolean etcdOnly() {
         return get(ConfigSchema.ETCD_ONLY);
     }
 
-    /** Whether the leader reads the stores' configuration at their status addresses. */
+    /** Returns whether the leader reads the stores' configuration from their status addresses. */
     public boolean syncStoreConfig() {
         return get(ConfigSchema.SYNC_STORE_CONFIG);
     }
 
-    /** Name of the storage backend. */
+    /** Returns the name of the storage backend. */
     public String storage() {
         return get(ConfigSchema.STORAGE);
     }
 
-    /** Options for the storage backend, by name; it checks them. */
+    /** Returns the storage backend's options by name. The backend validates them. */
     public Map<String, String> storageOptions() {
         return find(ConfigSchema.STORAGE_OPTIONS).orElse(Map.of());
     }
 
-    /** Length of a Raft tick in milliseconds. */
+    /** Returns the Raft tick interval in milliseconds. */
     public int tickMillis() {
         return Math.toIntExact(get(ConfigSchema.TICK_INTERVAL));
     }
 
-    /** Ticks between heartbeats of the Raft leader: one, as in pd-server. */
+    /** Returns the number of ticks between Raft heartbeats, which is always 1, as in pd-server. */
     public int heartbeatTicks() {
         return HEARTBEAT_TICKS;
     }
 
-    /** Ticks without a leader before a campaign, at least 5; randomised up to twice as many. */
+    /**
+     * Returns the election timeout in ticks, at least 5. Raft randomizes the timeout up to twice
+     * this value.
+     */
     public int electionTicks() {
         return Math.toIntExact(get(ConfigSchema.ELECTION_INTERVAL) / tickMillis());
     }
 
-    /** Whether an election is tried out before the term is raised. */
+    /** Returns whether Raft pre-vote is enabled. */
     public boolean preVote() {
         return get(ConfigSchema.PRE_VOTE);
     }
 
-    /** Lease of the PD leader in seconds. */
+    /** Returns the PD leader's lease in seconds. */
     public int leaseSeconds() {
         return Math.toIntExact(get(ConfigSchema.LEASE));
     }
 
-    /** How far ahead the timestamp window is saved, milliseconds. */
+    /** Returns the size of the persisted TSO window in milliseconds. */
     public long tsoSaveIntervalMillis() {
         return get(ConfigSchema.TSO_SAVE_INTERVAL);
     }
 
-    /** How often the physical part of timestamps moves, milliseconds. */
+    /**
+     * Returns the interval in milliseconds at which the physical part of timestamps advances,
+     * clamped to the allowed range.
+     */
     public long tsoUpdateIntervalMillis() {
         return Math.max(
                 ConfigSchema.TSO_UPDATE_MILLIS_MIN,
@@ -300,43 +318,46 @@ public final class NodeConfig {
                         get(ConfigSchema.TSO_UPDATE_PHYSICAL_INTERVAL)));
     }
 
-    /** How often leader priorities are looked at, milliseconds. */
+    /** Returns the interval between leader priority checks in milliseconds. */
     public long leaderPriorityCheckMillis() {
         return get(ConfigSchema.LEADER_PRIORITY_CHECK_INTERVAL);
     }
 
-    /** Whether datacentres have timestamps of their own. */
+    /** Returns whether local TSO is enabled. */
     public boolean localTso() {
         return get(ConfigSchema.ENABLE_LOCAL_TSO);
     }
 
-    /** The datacentre of this member, empty if it has not been told. */
+    /** Returns this member's datacenter, or an empty string if it is not set. */
     public String zone() {
         return find(ConfigSchema.ZONE).orElse("");
     }
 
-    /** Applied entries between snapshots. */
+    /** Returns the number of applied entries between snapshots. */
     public long snapshotCount() {
         long count = get(ConfigSchema.SNAPSHOT_COUNT);
         return count == 0 ? SNAPSHOT_COUNT : count;
     }
 
-    /** Log entries kept behind a snapshot. */
+    /** Returns the number of log entries to keep after a snapshot. */
     public long snapshotCatchUpEntries() {
         return get(ConfigSchema.SNAPSHOT_CATCH_UP_ENTRIES);
     }
 
-    /** Largest request of a client in bytes. */
+    /** Returns the maximum size of a client request in bytes. */
     public int maxRequestBytes() {
         return Math.toIntExact(get(ConfigSchema.MAX_REQUEST_BYTES));
     }
 
-    /** Whether somebody has said how large the store may grow. */
+    /** Returns whether the user set a positive storage quota. */
     public boolean quotaIsSet() {
         return get(ConfigSchema.QUOTA_BACKEND_BYTES) > 0;
     }
 
-    /** Size of the store in bytes at which writes are refused, if the heap holds as much. */
+    /**
+     * Returns the store size in bytes above which writes are rejected. A small heap can lower the
+     * effective quota.
+     */
     public long quotaBackendBytes() {
         long bytes = get(ConfigSchema.QUOTA_BACKEND_BYTES);
         if (bytes != 0) {
@@ -345,30 +366,32 @@ public final class NodeConfig {
         return get(ConfigSchema.ETCD_ONLY) ? ETCD_QUOTA_BYTES : DEFAULT_QUOTA_BYTES;
     }
 
-    /** Pause between two comparisons of the members' checksums in milliseconds, 0 for none. */
+    /**
+     * Returns the interval between corruption checks in milliseconds, or 0 if they are disabled.
+     */
     public long corruptCheckMillis() {
         return get(ConfigSchema.CORRUPT_CHECK_TIME);
     }
 
-    /** What is compacted by itself, and when. */
+    /** Returns the auto-compaction mode and retention. */
     public AutoCompaction autoCompaction() {
         return AutoCompaction.of(
                 get(ConfigSchema.AUTO_COMPACTION_MODE),
                 get(ConfigSchema.AUTO_COMPACTION_RETENTION));
     }
 
-    /** Between two progress notifications of a watch that asks for them. */
+    /** Returns the interval between watch progress notifications. */
     public Duration watchProgressInterval() {
         return Duration.ofMillis(get(ConfigSchema.WATCH_PROGRESS_NOTIFY_INTERVAL));
     }
 
-    /** Binary logarithm of the rounds in which passwords are hashed. */
+    /** Returns the bcrypt cost factor, or the default if the configured value is out of range. */
     int bcryptCost() {
         long cost = get(ConfigSchema.BCRYPT_COST);
         return cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX ? BCRYPT_COST : (int) cost;
     }
 
-    /** How clients log in. */
+    /** Returns the client authentication settings. */
     public Auth auth() {
         return new Auth(
                 AuthToken.of(get(ConfigSchema.AUTH_TOKEN)),
@@ -377,36 +400,39 @@ public final class NodeConfig {
                 get(ConfigSchema.CLIENT_CERT_AUTH));
     }
 
-    /** How to run as a proxy. */
+    /** Returns the proxy mode settings. */
     public Proxy proxy() {
         return new Proxy(
-                ProxyMode.valueOf(get(ConfigSchema.PROXY).toUpperCase(Locale.ROOT)),
-                find(ConfigSchema.ENDPOINTS).orElse(List.of()),
-                Duration.ofMillis(get(ConfigSchema.PROXY_FAILURE_WAIT)),
-                Duration.ofMillis(get(ConfigSchema.PROXY_REFRESH_INTERVAL)),
-                Duration.ofMillis(get(ConfigSchema.PROXY_DIAL_TIMEOUT)),
-                Duration.ofMillis(get(ConfigSchema.PROXY_WRITE_TIMEOUT)),
-                Duration.ofMillis(get(ConfigSchema.PROXY_READ_TIMEOUT)));
+                ProxyMode.valueOf(get(ProxyKeys.PROXY).toUpperCase(Locale.ROOT)),
+                find(ProxyKeys.ENDPOINTS).orElse(List.of()),
+                Duration.ofMillis(get(ProxyKeys.PROXY_FAILURE_WAIT)),
+                Duration.ofMillis(get(ProxyKeys.PROXY_REFRESH_INTERVAL)),
+                Duration.ofMillis(get(ProxyKeys.PROXY_DIAL_TIMEOUT)),
+                Duration.ofMillis(get(ProxyKeys.PROXY_WRITE_TIMEOUT)),
+                Duration.ofMillis(get(ProxyKeys.PROXY_READ_TIMEOUT)));
     }
 
-    /** Origins whose pages may read HTTP answers; {@code *} stands for all. */
+    /** Returns the allowed CORS origins; {@code *} allows all. */
     public Set<String> cors() {
         return words(ConfigSchema.CORS);
     }
 
-    /** Hosts by which plain HTTP may call this node; {@code *} stands for all. */
+    /** Returns the hosts accepted in HTTP requests without TLS; {@code *} allows all. */
     public Set<String> hostWhitelist() {
         return words(ConfigSchema.HOST_WHITELIST);
     }
 
-    private Set<String> words(ConfigKey<String> row) {
-        return Arrays.stream(get(row).split(","))
+    private Set<String> words(ConfigKey<String> option) {
+        return Arrays.stream(get(option).split(","))
                 .map(String::trim)
                 .filter(word -> !word.isEmpty())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** TLS files of the client port; those of the peer port if only they are given. */
+    /**
+     * Returns the TLS files of the client port. Falls back to the peer port's files if no client
+     * certificate or key is set.
+     */
     public Security security() {
         return find(ConfigSchema.CERT).isPresent() || find(ConfigSchema.KEY).isPresent()
                 ? new Security(
@@ -417,7 +443,10 @@ public final class NodeConfig {
                         find(ConfigSchema.PEER_KEY));
     }
 
-    /** TLS files of the peer port; each that is not given is that of the client port. */
+    /**
+     * Returns the TLS files of the peer port. The CA and the key pair each default to those of the
+     * client port.
+     */
     public Security peerSecurity() {
         boolean own =
                 find(ConfigSchema.PEER_CERT).isPresent() || find(ConfigSchema.PEER_KEY).isPresent();
@@ -427,7 +456,7 @@ public final class NodeConfig {
                 find(own ? ConfigSchema.PEER_KEY : ConfigSchema.KEY));
     }
 
-    /** Least severe level to log: debug, info, warn, error or fatal. */
+    /** Returns the log level: debug, info, warn, error or fatal. */
     public String logLevel() {
         if (get(EtcdKeys.DEBUG)) {
             return "debug";
@@ -439,71 +468,79 @@ public final class NodeConfig {
         };
     }
 
-    /** Log file; empty means standard error. */
+    /** Returns the log file, or empty to log to standard error. */
     public Optional<Path> logFile() {
         return find(ConfigSchema.LOG_FILE).or(() -> EtcdKeys.logFile(this));
     }
 
-    /** {@code text} or {@code json}. */
+    /** Returns the log format: {@code text} or {@code json}. */
     public String logFormat() {
         return get(ConfigSchema.LOG_FORMAT).equals("json") ? "json" : "text";
     }
 
-    /** How user data is logged: {@code false}, {@code true} or {@code marker}. */
+    /**
+     * Returns the redaction mode for user data in the log: {@code false}, {@code true} or {@code
+     * marker}.
+     */
     public String redactInfoLog() {
         return get(ConfigSchema.REDACT_INFO_LOG);
     }
 
-    /** Size in bytes at which a new log file is begun. */
+    /** Returns the size in bytes at which the log file is rotated. */
     public long logFileMaxBytes() {
         return get(ConfigSchema.LOG_FILE_MAX_SIZE) << 20;
     }
 
-    /** Days that old log files are kept; 0 means for ever. */
+    /** Returns the number of days to keep rotated log files; 0 means forever. */
     public int logFileMaxDays() {
         return Math.toIntExact(get(ConfigSchema.LOG_FILE_MAX_DAYS));
     }
 
-    /** Number of old log files that are kept; 0 means all. */
+    /** Returns the number of rotated log files to keep; 0 means all. */
     public int logFileMaxBackups() {
         return Math.toIntExact(get(ConfigSchema.LOG_FILE_MAX_BACKUPS));
     }
 
-    /** Push gateway that was asked for; nothing is pushed yet. */
+    /** Returns the configured Pushgateway address. Pushing metrics is not implemented. */
     public Optional<String> metricsAddr() {
         return find(ConfigSchema.METRICS_ADDR);
     }
 
     /**
-     * What keeps this configuration from founding a cluster: own name or own URLs not among its
-     * members. The loader refuses these when the data directory is absent or empty and only warns
-     * otherwise, because a member that has data ignores them. A runtime that finds no member in the
-     * directory after all must ask again.
+     * Returns the reasons why this member cannot bootstrap a cluster: its name or its peer URLs are
+     * missing from the initial members.
      *
-     * @param members peer URLs by name, {@link #initialCluster} or what was discovered
+     * <p>The loader reports these as errors if the data directory is absent or empty, and otherwise
+     * as warnings, because a member with data ignores the initial cluster. A caller that then finds
+     * no member in the directory must call this method again.
+     *
+     * @param members the peer URLs by name, from {@link #initialCluster} or from discovery
      */
     public List<String> bootstrapProblems(Map<String, List<String>> members) {
         return ConfigRules.bootstrapProblems(this, members);
     }
 
-    /** Keys that have another value in {@code other} and cannot change while the node runs. */
+    /**
+     * Returns the names of the options that differ in {@code other} and require a restart to
+     * change.
+     */
     public List<String> fixedKeysThatDiffer(NodeConfig other) {
         return ConfigSchema.rows().stream()
-                .filter(row -> !row.reloadable())
-                .filter(row -> !Objects.equals(values.get(row), other.values.get(row)))
+                .filter(option -> !option.reloadable())
+                .filter(option -> !Objects.equals(values.get(option), other.values.get(option)))
                 .map(ConfigKey::name)
                 .toList();
     }
 
-    /** All values as {@code key=value} lines in schema order, for the log at start. */
+    /** Returns all values as {@code key=value} lines for the start-up log, with secrets masked. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
         values.forEach(
-                (row, value) ->
-                        text.append(row)
+                (option, value) ->
+                        text.append(option)
                                 .append('=')
-                                .append(row.secret() ? "***" : value)
+                                .append(option.secret() ? "***" : value)
                                 .append('\n'));
         return text.toString();
     }

@@ -16,7 +16,7 @@ import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** Rules about certificates, keys and tokens: files are read as the start would read them. */
+/** Validates certificates, keys and token options by loading the files as a real start would. */
 final class SecurityRules {
     static final String CERTIFICATES_NEED_AUTHORITIES =
             "--client-cert-auth and --peer-client-cert-auth need --trusted-ca-file";
@@ -34,17 +34,20 @@ final class SecurityRules {
     private final Set<ConfigKey<?>> given;
     private final Set<ConfigKey<?>> broken;
 
-    /** Problems of files and certificates; the warnings, if none speaks TLS. */
+    /**
+     * Receives TLS findings: the error list if a listener uses TLS, and otherwise the warning list.
+     */
     private final List<String> problems;
 
-    /** Problems in any case. */
+    /** Receives the findings that are errors whether or not TLS is used. */
     private final List<String> mistakes;
 
     private final List<String> warnings;
 
     /**
-     * As {@link ConfigRules}; what is found is added to both lists. It is no problem where nothing
-     * speaks TLS: then the files have no effect, and etcd starts too.
+     * Creates a validator that appends to the given lists; see {@link ConfigRules} for the other
+     * parameters. Without a TLS listener, invalid TLS files cause only warnings, because they have
+     * no effect and etcd also starts in that case.
      */
     SecurityRules(
             NodeConfig config,
@@ -60,13 +63,13 @@ final class SecurityRules {
         this.warnings = warnings;
     }
 
-    /** Whether one of the ports does. */
+    /** Returns whether any listen URL uses https. */
     static boolean speaksTls(NodeConfig config) {
         return Stream.of(
                         ConfigSchema.CLIENT_URLS,
                         ConfigSchema.CLIENT_HTTP_URLS,
                         ConfigSchema.PEER_URLS)
-                .flatMap(row -> config.find(row).stream().flatMap(List::stream))
+                .flatMap(option -> config.find(option).stream().flatMap(List::stream))
                 .anyMatch(url -> url.getScheme().equals("https"));
     }
 
@@ -109,11 +112,12 @@ final class SecurityRules {
     }
 
     private void discovery() {
-        List<String> told = given.contains(ConfigSchema.DISCOVERY_ENDPOINTS) ? mistakes : warnings;
-        together(ConfigSchema.DISCOVERY_CERT, ConfigSchema.DISCOVERY_KEY, told);
-        readable(ConfigSchema.DISCOVERY_CACERT, told);
-        readable(ConfigSchema.DISCOVERY_CERT, told);
-        readable(ConfigSchema.DISCOVERY_KEY, told);
+        List<String> findings =
+                given.contains(ConfigSchema.DISCOVERY_ENDPOINTS) ? mistakes : warnings;
+        together(ConfigSchema.DISCOVERY_CERT, ConfigSchema.DISCOVERY_KEY, findings);
+        readable(ConfigSchema.DISCOVERY_CACERT, findings);
+        readable(ConfigSchema.DISCOVERY_CERT, findings);
+        readable(ConfigSchema.DISCOVERY_KEY, findings);
         Optional<Path> cert = config.find(ConfigSchema.DISCOVERY_CERT).filter(this::isReadable);
         Optional<Path> key = config.find(ConfigSchema.DISCOVERY_KEY).filter(this::isReadable);
         if (cert.isPresent() && key.isPresent()) {
@@ -122,22 +126,25 @@ final class SecurityRules {
                             cert.get(),
                             key.get(),
                             config.find(ConfigSchema.DISCOVERY_CACERT).filter(this::isReadable)),
-                    told);
+                    findings);
         }
         config.find(ConfigSchema.DISCOVERY_KEY).ifPresent(this::warnIfPublic);
     }
 
-    private void together(ConfigKey<?> one, ConfigKey<?> other, List<String> told) {
+    private void together(ConfigKey<?> one, ConfigKey<?> other, List<String> findings) {
         if (given.contains(one) != given.contains(other)) {
             boolean first = given.contains(one);
-            told.add(
+            findings.add(
                     String.format(
-                            "%s is set without %s: set both or none",
+                            "%s is set without %s: set both or neither",
                             first ? one : other, first ? other : one));
         }
     }
 
-    /** Texts are etcd's where it has one. */
+    /**
+     * Validates the allowed names, TLS versions, cipher suites and revocation lists. Messages match
+     * etcd's where an equivalent exists.
+     */
     private void strictness() {
         exclusive(TlsKeys.CLIENT_CERT_ALLOWED_CN, TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME);
         exclusive(TlsKeys.PEER_CERT_ALLOWED_CN, TlsKeys.PEER_CERT_ALLOWED_HOSTNAME);
@@ -156,25 +163,25 @@ final class SecurityRules {
             if (config.find(TlsKeys.TLS_MIN_VERSION).orElseThrow().equals("TLS1.3")) {
                 problems.add("cipher suites cannot be configured when only TLS1.3 is enabled");
             } else if (usable.isEmpty()) {
-                problems.add("cipher-suites: this JVM can use none of " + suites);
+                problems.add("cipher-suites: this JVM supports none of " + suites);
             } else if (usable.size() < suites.size()) {
-                warnings.add("cipher-suites: of " + suites + " only " + usable + " can be used");
+                warnings.add("cipher-suites: of " + suites + ", only " + usable + " can be used");
             }
         }
-        for (ConfigKey<?> row :
+        for (ConfigKey<?> option :
                 List.of(
                         TlsKeys.CLIENT_CERT_ALLOWED_CN,
                         TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.CLIENT_CRL_FILE)) {
-            warnWithoutAuthority(row, config.security());
+            warnWithoutAuthority(option, config.security());
         }
-        for (ConfigKey<?> row :
+        for (ConfigKey<?> option :
                 List.of(
                         TlsKeys.CERT_ALLOWED_CN,
                         TlsKeys.PEER_CERT_ALLOWED_CN,
                         TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.PEER_CRL_FILE)) {
-            warnWithoutAuthority(row, config.peerSecurity());
+            warnWithoutAuthority(option, config.peerSecurity());
         }
         readable(TlsKeys.CLIENT_CRL_FILE, problems);
         readable(TlsKeys.PEER_CRL_FILE, problems);
@@ -186,50 +193,55 @@ final class SecurityRules {
         }
     }
 
-    private void warnWithoutAuthority(ConfigKey<?> row, NodeConfig.Security files) {
-        if (given.contains(row) && files.caCert().isEmpty()) {
+    private void warnWithoutAuthority(ConfigKey<?> option, NodeConfig.Security files) {
+        if (given.contains(option) && files.caCert().isEmpty()) {
             warnings.add(
                     "--"
-                            + row
-                            + " has no effect without trusted-ca-file: nobody shows a certificate");
+                            + option
+                            + " has no effect without trusted-ca-file, because no certificates"
+                            + " are requested");
         }
     }
 
-    private void warnWithoutTls(ConfigKey<?> row) {
-        if (!config.find(row).map(Object::toString).orElse("").equals(row.defaultText())) {
-            warnings.add("--" + row + " has no effect without TLS: no URL to listen on is https");
+    private void warnWithoutTls(ConfigKey<?> option) {
+        if (!config.find(option).map(Object::toString).orElse("").equals(option.defaultText())) {
+            warnings.add("--" + option + " has no effect without TLS: no listen URL uses https");
         }
     }
 
     private void ports() {
         together(ConfigSchema.CERT, ConfigSchema.KEY, problems);
         together(ConfigSchema.PEER_CERT, ConfigSchema.PEER_KEY, problems);
-        FILES.forEach(row -> readable(row, problems));
+        FILES.forEach(option -> readable(option, problems));
         config.find(ConfigSchema.KEY).ifPresent(this::warnIfPublic);
         config.find(ConfigSchema.PEER_KEY).ifPresent(this::warnIfPublic);
         boolean usable =
                 Stream.concat(
                                 FILES.stream(),
                                 Stream.of(TlsKeys.CLIENT_CRL_FILE, TlsKeys.PEER_CRL_FILE))
-                        .allMatch(row -> config.find(row).stream().allMatch(this::isReadable));
+                        .allMatch(
+                                option -> config.find(option).stream().allMatch(this::isReadable));
         port(ConfigSchema.CLIENT_URLS, TlsSettings.clientPort(config), usable);
         port(ConfigSchema.CLIENT_HTTP_URLS, TlsSettings.clientPort(config), usable);
         port(ConfigSchema.PEER_URLS, TlsSettings.peers(config), usable);
     }
 
-    /** Whether a port has the files that its URLs ask for, and whether these can be used. */
-    private void port(ConfigKey<List<URI>> row, Optional<TlsFiles> files, boolean readable) {
-        if (broken.contains(row)) {
+    /**
+     * Checks that a listener with https URLs has a certificate and key, and that the files are
+     * valid.
+     */
+    private void port(ConfigKey<List<URI>> option, Optional<TlsFiles> files, boolean readable) {
+        if (broken.contains(option)) {
             return;
         }
         boolean speaksTls = false;
-        for (URI url : config.find(row).orElse(List.of())) {
+        for (URI url : config.find(option).orElse(List.of())) {
             boolean https = url.getScheme().equals("https");
             speaksTls |= https;
             if (https && files.isEmpty()) {
-                problems.add(row + ": " + url + " needs cert and key");
+                problems.add(option + ": " + url + " requires cert and key");
             } else if (!https && files.isPresent()) {
-                warnings.add(row + ": " + url + " is served without TLS although cert is set");
+                warnings.add(option + ": " + url + " is served without TLS although cert is set");
             }
         }
         if (files.isPresent() && readable) {
@@ -237,20 +249,20 @@ final class SecurityRules {
         }
     }
 
-    private void usable(TlsFiles files, List<String> told) {
+    private void usable(TlsFiles files, List<String> findings) {
         try {
             TlsContexts.check(files);
         } catch (TlsFileException e) {
-            if (!told.contains(e.getMessage())) {
-                told.add(e.getMessage());
+            if (!findings.contains(e.getMessage())) {
+                findings.add(e.getMessage());
             }
         }
     }
 
-    private void readable(ConfigKey<Path> row, List<String> told) {
-        config.find(row)
+    private void readable(ConfigKey<Path> option, List<String> findings) {
+        config.find(option)
                 .filter(file -> !isReadable(file))
-                .ifPresent(file -> told.add(row + ": cannot read file " + file));
+                .ifPresent(file -> findings.add(option + ": cannot read file " + file));
     }
 
     private boolean isReadable(Path file) {
@@ -260,10 +272,15 @@ final class SecurityRules {
     private void warnIfPublic(Path keyFile) {
         try {
             if (Files.getPosixFilePermissions(keyFile).contains(PosixFilePermission.OTHERS_READ)) {
-                warnings.add("key: " + keyFile + " can be read by every user of this machine");
+                warnings.add(
+                        "key: "
+                                + keyFile
+                                + " is readable by every user of this machine; restrict its"
+                                + " permissions");
             }
         } catch (IOException | UnsupportedOperationException e) {
-            // The file is missing, which is a problem of its own, or has no such permissions.
+            // A missing file is reported elsewhere, and some file systems have no POSIX
+            // permissions.
             return;
         }
     }

@@ -3,13 +3,13 @@ package org.pdtoolkit.config;
 import java.util.Collection;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
-/** Finds the known word that an unknown one was probably meant to be. */
+/** Builds the "did you mean" hint for a misspelled name. */
 public final class Suggestion {
     private Suggestion() {}
 
     /**
-     * A clause such as {@code ; did you mean "data-dir"?}, or nothing when no word is near: at most
-     * a third of the letters, and never fewer than two, may differ.
+     * Returns a clause such as {@code ; did you mean "data-dir"?}, or an empty string if no known
+     * name is close. The maximum edit distance is a third of the name's length, but at least 2.
      */
     public static String of(String unknown, Collection<String> known) {
         int limit = Math.max(2, unknown.length() / 3);

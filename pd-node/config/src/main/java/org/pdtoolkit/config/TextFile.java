@@ -8,14 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Text files as editors save them: UTF-8, or what the mark at their beginning says. */
+/** Reads text files in UTF-8, or in UTF-16 if they start with its byte order mark. */
 final class TextFile {
     private TextFile() {}
 
     /**
-     * The text without the mark.
+     * Returns the file's content without the byte order mark.
      *
-     * @throws CharacterCodingException if it is no text
+     * @throws CharacterCodingException if the content is not valid in its encoding
      */
     static String read(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
@@ -25,7 +25,7 @@ final class TextFile {
         } else if (begins(bytes, 0xFE, 0xFF)) {
             charset = StandardCharsets.UTF_16BE;
         }
-        // A decoder of its own, since only that one refuses what it cannot read.
+        // Unlike the String constructor, a new decoder rejects malformed input.
         String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }

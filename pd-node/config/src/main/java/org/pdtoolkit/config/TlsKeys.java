@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import org.pdtoolkit.config.ConfigKey.Group;
 
-/** Rows of {@link ConfigSchema} that make TLS stricter than its files do. Names are etcd's. */
+/** The options in {@link ConfigSchema} that restrict TLS connections. The names are etcd's. */
 final class TlsKeys {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();
 
@@ -16,68 +16,66 @@ final class TlsKeys {
             key("cert-allowed-cn", ConfigType.words("NAME"), Group.SECURITY)
                     .inFile("security.cert-allowed-cn")
                     .doc(
-                            "Common names, one of which the certificates of the other members must"
-                                    + " have. With more than one name, those of clients too, as in"
-                                    + " PD. peer-cert-allowed-cn and client-cert-allowed-cn take"
-                                    + " precedence.")
+                            "Allowed common names for the certificates of other members."
+                                    + " If more than one name is given, the list also applies to"
+                                    + " clients, as in PD. peer-cert-allowed-cn and"
+                                    + " client-cert-allowed-cn take precedence.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> PEER_CERT_ALLOWED_CN =
             key("peer-cert-allowed-cn", ConfigType.words("NAME"), Group.SECURITY)
-                    .doc(
-                            "Common names, one of which the certificates of the other members must"
-                                    + " have.")
+                    .doc("Allowed common names for the certificates of other members.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> PEER_CERT_ALLOWED_HOSTNAME =
             key("peer-cert-allowed-hostname", ConfigType.words("HOST"), Group.SECURITY)
                     .doc(
-                            "Names or addresses, for one of which the certificates of the other"
-                                    + " members must be issued.")
+                            "Allowed host names or IP addresses for other members. A"
+                                    + " member's certificate must be valid for one of them.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> CLIENT_CERT_ALLOWED_CN =
             key("client-cert-allowed-cn", ConfigType.words("NAME"), Group.SECURITY)
-                    .doc("Common names, one of which a client's certificate must have.")
+                    .doc("Allowed common names for client certificates.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> CLIENT_CERT_ALLOWED_HOSTNAME =
             key("client-cert-allowed-hostname", ConfigType.words("HOST"), Group.SECURITY)
                     .doc(
-                            "Names or addresses, for one of which a client's certificate must be"
-                                    + " issued.")
+                            "Allowed host names or IP addresses for clients. A client's"
+                                    + " certificate must be valid for one of them.")
                     .into(LIST::add);
 
     static final ConfigKey<Path> CLIENT_CRL_FILE =
             key("client-crl-file", ConfigType.path("FILE"), Group.SECURITY)
                     .doc(
-                            "Revocation list, PEM or DER: clients with one of its certificates are"
-                                    + " refused. A renewed list needs no restart.")
+                            "Certificate revocation list for clients, in PEM or DER"
+                                    + " format. An updated list is reloaded without a restart.")
                     .into(LIST::add);
 
     static final ConfigKey<Path> PEER_CRL_FILE =
             key("peer-crl-file", ConfigType.path("FILE"), Group.SECURITY)
-                    .doc("The same for the other members.")
+                    .doc("Certificate revocation list for other members; see client-crl-file.")
                     .into(LIST::add);
 
     static final ConfigKey<String> TLS_MIN_VERSION =
             key("tls-min-version", ConfigType.tlsVersion(), Group.SECURITY)
                     .defaults("TLS1.2")
-                    .doc("Oldest version of TLS to speak with clients and members.")
+                    .doc("Minimum TLS version for client and peer connections.")
                     .into(LIST::add);
 
     static final ConfigKey<String> TLS_MAX_VERSION =
             key("tls-max-version", ConfigType.tlsVersion(), Group.SECURITY)
                     .derived("<newest>")
-                    .doc("Newest version of TLS to speak with clients and members.")
+                    .doc("Maximum TLS version for client and peer connections.")
                     .into(LIST::add);
 
     static final ConfigKey<List<String>> CIPHER_SUITES =
             key("cipher-suites", ConfigType.cipherSuites(), Group.SECURITY)
                     .derived("<JVM's>")
                     .doc(
-                            "Cipher suites to use with TLS 1.2, by their registered names; those of"
-                                    + " TLS 1.3 cannot be chosen.")
+                            "Cipher suites for TLS 1.2, by IANA name. TLS 1.3 cipher"
+                                    + " suites are not configurable.")
                     .into(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);

@@ -11,11 +11,11 @@ import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.tls.TlsRules;
 
-/** TLS of each port and of the calls to others, as a configuration wants it. */
+/** Derives the TLS settings for listeners and outgoing connections from a {@link NodeConfig}. */
 public final class TlsSettings {
     private TlsSettings() {}
 
-    /** Of the client port; empty without a certificate. */
+    /** Returns the settings of the client listener, or empty if no certificate is configured. */
     public static Optional<TlsFiles> clientPort(NodeConfig config) {
         return files(
                 config.security(),
@@ -26,12 +26,12 @@ public final class TlsSettings {
                         TlsKeys.CLIENT_CRL_FILE));
     }
 
-    /** Towards client ports. */
+    /** Returns the settings for outgoing connections to the client ports of other members. */
     public static Optional<TlsFiles> toClientPorts(NodeConfig config) {
         return clientPort(config).map(files -> files.with(files.rules().ofTransport()));
     }
 
-    /** Of the peer port and towards peer ports. */
+    /** Returns the settings of the peer listener and of outgoing peer connections. */
     public static Optional<TlsFiles> peers(NodeConfig config) {
         return files(
                 config.peerSecurity(),
@@ -42,7 +42,7 @@ public final class TlsSettings {
                         TlsKeys.PEER_CRL_FILE));
     }
 
-    /** Common names that members' certificates may have; empty for any. */
+    /** Returns the allowed common names of member certificates; an empty list allows any name. */
     public static List<String> peerNames(NodeConfig config) {
         return config.find(TlsKeys.PEER_CERT_ALLOWED_CN)
                 .or(() -> config.find(TlsKeys.CERT_ALLOWED_CN))
@@ -50,9 +50,10 @@ public final class TlsSettings {
     }
 
     /**
-     * PD applies {@code cert-allowed-cn} to clients only if it has more than one name. Members call
-     * each other's client ports with {@code cert}, whose name the list need not have if they show
-     * another certificate to peers.
+     * Returns the allowed common names of client certificates. PD applies {@code cert-allowed-cn}
+     * to clients only if it has more than one name. The name in {@code cert} is then added, because
+     * members use that certificate on each other's client ports, and the list may name only their
+     * peer certificates.
      */
     private static List<String> clientNames(NodeConfig config) {
         List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());
@@ -89,7 +90,10 @@ public final class TlsSettings {
                 config.find(revoked));
     }
 
-    /** From the newest on; empty if the bounds exclude each other. */
+    /**
+     * Returns the enabled TLS protocols, newest first, or an empty list if the minimum version
+     * exceeds the maximum.
+     */
     static List<String> protocols(NodeConfig config) {
         int oldest =
                 ConfigType.TLS_VERSIONS.indexOf(config.find(TlsKeys.TLS_MIN_VERSION).orElseThrow());

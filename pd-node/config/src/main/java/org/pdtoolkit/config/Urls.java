@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberUrl;
 
-/** The URL rules shared by every key that takes URLs. Texts follow etcd where etcd has one. */
+/** Parses and validates the URLs in options. Messages match etcd's where an equivalent exists. */
 final class Urls {
     private static final Pattern IPV4 =
             Pattern.compile("(25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
@@ -17,7 +17,7 @@ final class Urls {
 
     private Urls() {}
 
-    /** Parses a comma-separated list; every bad entry is named, not only the first. */
+    /** Parses a comma-separated list of URLs. The exception lists every invalid entry. */
     static List<URI> parseList(String text, boolean forListening) throws ConfigValueException {
         List<URI> urls = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -41,7 +41,7 @@ final class Urls {
         return List.copyOf(urls);
     }
 
-    /** Refuses more URLs than a member can have. */
+    /** Throws if the number of URLs exceeds the limit for one member. */
     static void requireCount(int urls) throws ConfigValueException {
         if (urls > Member.URLS_MAX) {
             throw new ConfigValueException(
@@ -57,7 +57,7 @@ final class Urls {
                             + " characters, got "
                             + text.length());
         }
-        // People and scripts leave a slash at the end: it is no path.
+        // Remove a trailing slash, so that it is not rejected as a path.
         URI url = uri(MemberUrl.normal(text).replaceFirst("(?<=[^/])/$", ""), "http://HOST:PORT");
         checkScheme(url, text);
         String authority = String.valueOf(url.getRawAuthority());
@@ -86,7 +86,7 @@ final class Urls {
         return url;
     }
 
-    /** A URL whose path is the token of a cluster at a registry. */
+    /** Parses a v2 discovery URL, whose path is the cluster's token. */
     static URI parseTokenUrl(String text) throws ConfigValueException {
         URI url = uri(MemberUrl.normal(text), "http://HOST/TOKEN");
         checkScheme(url, text);
@@ -100,7 +100,7 @@ final class Urls {
         return url;
     }
 
-    /** A domain as {@code dns:///domain} or {@code dns://server[:port]/domain}. */
+    /** Parses a DNS domain into {@code dns:///domain} or {@code dns://server[:port]/domain}. */
     static URI parseDomain(String text) throws ConfigValueException {
         URI url = uri(text.contains("://") ? text : "dns:///" + text, "a domain");
         String path = url.getPath();
@@ -132,12 +132,12 @@ final class Urls {
         }
     }
 
-    /** Whether a socket can be bound to the host without asking a name server. */
+    /** Returns whether the host can be bound without a DNS lookup. */
     private static boolean isAddress(String host) {
         return host.equals("localhost") || host.startsWith("[") || IPV4.matcher(host).matches();
     }
 
-    /** Whether the host stands for every interface, which no other machine can connect to. */
+    /** Returns whether the host is a wildcard address, which other machines cannot connect to. */
     static boolean isUnspecified(URI url) {
         String host = MemberUrl.of(url.toString()).host();
         return host.equals("0.0.0.0") || host.equals("[::]");

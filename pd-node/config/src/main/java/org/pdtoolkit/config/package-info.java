@@ -1,11 +1,9 @@
 /**
- * The node's configuration: one typed row a key, read from flags, environment and file, checked
- * before anything is opened.
+ * Loads and validates a node's configuration from flags, the environment and a file. The package
+ * writes nothing.
  *
- * <p>It writes nothing.
- *
- * <p>Start reading at {@link org.pdtoolkit.server.config.ConfigSchema} (the rows), then {@link
- * org.pdtoolkit.server.config.ConfigLoader} (the one way in) and {@link
- * org.pdtoolkit.server.config.NodeConfig} (what the rest of the node sees).
+ * <p>Start with {@link org.pdtoolkit.config.ConfigSchema}, which defines the options. {@link
+ * org.pdtoolkit.config.ConfigLoader} is the entry point, and {@link
+ * org.pdtoolkit.config.NodeConfig} is the result that the rest of the node uses.
  */
 package org.pdtoolkit.config;

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** Settings, addresses and files as people, scripts and editors write them. */
+/**
+ * Checks that the loader accepts the variations that users, scripts and editors produce in options,
+ * URLs and files.
+ */
 class AsWrittenTest {
     @TempDir private Path folder;
 
@@ -174,7 +177,7 @@ class AsWrittenTest {
         assertTrue(refusal(Map.of(), "--config=" + file).contains(file + " is not UTF-8 text"));
     }
 
-    /** In etcd's spellings, each source by itself. */
+    /** Tests etcd's flag names separately as flags and as environment variables. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -198,7 +201,7 @@ class AsWrittenTest {
         for (String spelling : List.of(variable(one), variable(other))) {
             assertTrue(variables.contains(spelling), variables);
         }
-        assertTrue(variables.contains("mean the same here but differ"), variables);
+        assertTrue(variables.contains("set the same option to different values"), variables);
     }
 
     @Test
@@ -274,11 +277,11 @@ class AsWrittenTest {
         assertEquals(Optional.of(files.certificate()), start.config().security().cert());
         assertEquals(files.authority(), start.config().peerSecurity().caCert());
         assertEquals(
-                List.of("accepted without effect in this version: --enable-pprof"),
-                start.warnings().stream().filter(w -> w.contains("accepted")).toList());
+                List.of("ignored because not implemented: --enable-pprof"),
+                start.warnings().stream().filter(w -> w.contains("not implemented")).toList());
     }
 
-    /** pd-server warns and takes the new one. */
+    /** pd-server also warns and uses the newer key. */
     @Test
     void theNewerOfTwoKeysOfPdCounts() throws IOException {
         Path file =
@@ -379,7 +382,7 @@ class AsWrittenTest {
                     tls-min-version=TLS1.1                           | unexpected TLS version
                     tls-min-version=TLS1.3 tls-max-version=TLS1.2    | min version (TLS1.3) is
                     tls-min-version=TLS1.3 cipher-suites=SUITE       | when only TLS1.3 is enabled
-                    cipher-suites=TLS_RSA_WITH_RC4_128_SHA           | can use none of
+                    cipher-suites=TLS_RSA_WITH_RC4_128_SHA           | supports none of
                     cipher-suites=SUIT                               | unexpected TLS cipher suite
                     peer-cert-allowed-cn=a peer-cert-allowed-hostname=b | are mutually exclusive
                     client-crl-file=/nonexistent/crl                 | cannot read file
@@ -402,7 +405,7 @@ class AsWrittenTest {
         assertTrue(text.contains(because), text);
     }
 
-    /** etcd has two sets of files; PD and many others give one. */
+    /** etcd has separate TLS files for clients and peers, whereas PD has a single set. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -460,7 +463,7 @@ class AsWrittenTest {
                 Optional.of(made.get(side + "key-file")));
     }
 
-    /** etcd ignores such files too while its URLs say http. */
+    /** etcd also ignores invalid TLS files while all its URLs use http. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -490,7 +493,7 @@ class AsWrittenTest {
         }
     }
 
-    /** What the start would find, a check finds. */
+    /** {@code --config-check} must find the same problems as a real start. */
     @Test
     void aKeyOfAnotherCertificateIsAProblem() throws Exception {
         TlsFiles files = Certificates.issue().files(folder, false);

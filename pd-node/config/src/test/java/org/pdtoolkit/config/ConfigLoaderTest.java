@@ -101,6 +101,38 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void variableReferencesInValuesAreNotExpanded() throws IOException {
+        Path file = file("initial-cluster-token = '${sys:user.name}'");
+        NodeConfig config =
+                started(
+                        load(
+                                Map.of("PD_NODE_ZONE", "${lease}"),
+                                "--config=" + file,
+                                "--name=${env:HOME}"));
+
+        assertEquals("${sys:user.name}", config.initialClusterToken());
+        assertEquals("${lease}", config.zone());
+        assertEquals("${env:HOME}", config.name());
+    }
+
+    @Test
+    void anErrorNamesTheSourceThatWins() throws IOException {
+        Map<String, String> variables = Map.of("PD_NODE_LEASE", "x", "ETCD_LEASE", "y");
+        String errors = refused(load(variables, "--config=" + file("lease = 0"))).stderrText();
+
+        assertTrue(errors.contains("1 problem:\n  PD_NODE_LEASE: "), errors);
+    }
+
+    @Test
+    void unimplementedFlagsHaveTheSamePrecedence() {
+        Map<String, String> variables = Map.of("ETCD_AUTO_TLS", "true");
+
+        assertEquals(1, ((LoadResult.Start) load(variables)).warnings().size());
+        assertEquals(
+                List.of(), ((LoadResult.Start) load(variables, "--auto-tls=false")).warnings());
+    }
+
+    @Test
     void tellsAllProblemsOfAllSourcesAtOnce() throws IOException {
         Path file = file("leese = 3\n[log]\nlevel = \"loud\"\n[shedule]\nx = 1\n");
 

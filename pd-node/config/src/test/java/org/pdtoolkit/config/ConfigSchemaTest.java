@@ -73,7 +73,7 @@ class ConfigSchemaTest {
         assertEquals(flags.size(), new HashSet<>(flags).size(), flags.toString());
         assertEquals(fileKeys.size(), new HashSet<>(fileKeys).size(), fileKeys.toString());
         for (String key : fileKeys) {
-            // Tables of which only some keys count.
+            // In these tables, some keys are implemented and the others are ignored.
             boolean partly = key.startsWith("metric") || key.startsWith("labels.");
             assertTrue(ForeignKeys.ofFileKey(key).isEmpty() || partly, key);
         }

@@ -12,8 +12,8 @@ import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.config.ConfigKey.Group;
 
 /**
- * Writes {@code pd-node(8)}, {@code pd-node.conf(5)} and the example file from the {@link
- * ConfigSchema}, so that they cannot say anything else than the code. Pages are in man(7) macros.
+ * Generates {@code pd-node(8)}, {@code pd-node.conf(5)} and the example file from the {@link
+ * ConfigSchema}, so that they always match the code. The pages use man(7) macros.
  */
 final class ManPages {
     private static final int SOURCE_WIDTH = 78;
@@ -22,7 +22,7 @@ final class ManPages {
 
     private ManPages() {}
 
-    /** The page of the command. */
+    /** Returns the source of {@code pd-node(8)}. */
     static String command() {
         ManPages page = new ManPages();
         page.title("PD-NODE", 8, "pd-toolkit server");
@@ -150,7 +150,7 @@ final class ManPages {
         line(".BR pdctl (1)");
     }
 
-    /** The page of the file. */
+    /** Returns the source of {@code pd-node.conf(5)}. */
     static String file() {
         ManPages page = new ManPages();
         page.title("PD-NODE.CONF", 5, "pd-toolkit server");
@@ -158,15 +158,15 @@ final class ManPages {
         page.line("pd-node.conf \\- configuration of pd-node");
         page.section("DESCRIPTION");
         page.text(
-                "\\fBpd-node --config\\fR \\fIFILE\\fR reads keys from a TOML file in UTF-8 of at"
-                        + " most 1 MiB. Files written for pd-server are understood. A key may also"
-                        + " be given by its plain name, which is the flag's. Empty text means that"
-                        + " the key is not set. Paths are relative to the working directory. A"
-                        + " flag or a variable in the environment wins over the file.");
+                "\\fBpd-node --config\\fR \\fIFILE\\fR reads a UTF-8 TOML file of at"
+                        + " most 1 MiB. Configuration files of pd-server are accepted. Every key"
+                        + " can also be written at the top level under its flag name. An empty"
+                        + " string leaves a key unset. Paths are relative to the working"
+                        + " directory. Flags and environment variables override the file.");
         page.text(
-                "Durations are written like 500ms, 3s or 1m30s; sizes like 1572864, 512KiB or"
-                        + " 8GiB, with KB, MB and GB as powers of 1024; lists as one text with"
-                        + " commas or as an array.");
+                "Write durations as 500ms, 3s or 1m30s, and sizes as 1572864, 512KiB or"
+                        + " 8GiB; KB, MB and GB are powers of 1024. Write a list as a"
+                        + " comma-separated string or as an array.");
         page.section("KEYS");
         for (Group group : Group.values()) {
             List<ConfigKey<?>> rows =
@@ -180,7 +180,7 @@ final class ManPages {
         }
         page.clusterSettings();
         page.section("PD-SERVER'S OTHER KEYS");
-        page.text("Accepted without effect, with a warning:");
+        page.text("These keys are ignored with a warning:");
         ForeignKeys.pdTables()
                 .forEach(
                         (table, keys) -> {
@@ -191,9 +191,9 @@ final class ManPages {
                                             : escape(String.join(", ", keys)));
                         });
         page.text(
-                "Refused as not supported yet unless empty or switched off:"
-                        + " security.encryption.data\\-encryption\\-method. Any other key is"
-                        + " warned of and has no effect.");
+                "Encryption at rest is not supported:"
+                        + " security.encryption.data\\-encryption\\-method is rejected unless it"
+                        + " is empty or plaintext. Unknown keys are ignored with a warning.");
         page.section("EXAMPLE");
         page.example(example().lines().toArray(String[]::new));
         page.section("SEE ALSO");
@@ -204,13 +204,12 @@ final class ManPages {
     private void clusterSettings() {
         section("CLUSTER SETTINGS");
         text(
-                "The keys below are replicated. The file of the PD leader gives them their initial"
-                        + " values, including the default placement rule. Once the cluster is"
-                        + " bootstrapped, or a setting was changed with \\fBpdctl "
-                        + "config set\\fR, the"
-                        + " stored values win, and each start logs the keys whose value in the file"
-                        + " differs. [controller] is stored by the first leader. Give all members"
-                        + " the same values.");
+                "The keys below are replicated. Their initial values, including the"
+                        + " default placement rule, come from the PD leader's file, so use the"
+                        + " same values on all members. After the cluster is bootstrapped, or"
+                        + " after a setting is changed with \\fBpdctl config set\\fR, the stored"
+                        + " values override the file, and each start logs the keys that differ."
+                        + " The first leader stores [controller].");
         text(
                 "The same ranges apply to the file and to the API. An invalid value fails"
                         + " \\fB\\-\\-config\\-check\\fR and the first start; a member that already"
@@ -220,13 +219,13 @@ final class ManPages {
                         + " scheduling stops until max\\-replicas is set again.");
         text(
                 escape(
-                        "As in PD, a file has [[schedule.schedulers]] with type, "
-                                + "args and disable for"
-                                + " schedulers-v2, and arrays for lists. store-balance-rate sets"
-                                + " default-store-limit, disable-X sets enable-X, and 0 means the"
-                                + " default for max-replicas, the two space ratios, "
-                                + "max-gap-reset-ts,"
-                                + " max-store-down-time and the intervals of [schedule]."));
+                        "As in PD, the file lists schedulers-v2 as"
+                                + " [[schedule.schedulers]] tables with type, args and disable,"
+                                + " and uses arrays for lists. store-balance-rate sets"
+                                + " default-store-limit, and disable-X sets enable-X. 0 means"
+                                + " the default for max-replicas, the two space ratios,"
+                                + " max-gap-reset-ts, max-store-down-time and the intervals in"
+                                + " [schedule]."));
         text(
                 escape(
                         "Stored and shown, but without effect: [micro-service]; in [pd-server]"
@@ -251,7 +250,7 @@ final class ManPages {
         }
     }
 
-    /** A file with every key at its default, commented out. */
+    /** Returns an example file that lists every key with its default, commented out. */
     static String example() {
         Map<String, List<String>> tables = new LinkedHashMap<>();
         tables.put("", new ArrayList<>());
@@ -267,7 +266,7 @@ final class ManPages {
             boolean number =
                     ConfigDuration.isWholeNumber(row.defaultText())
                             && !row.placeholder().equals("DURATION");
-            // A default in words is no value that could be uncommented.
+            // A default that is only a description is not a valid value, so leave it out.
             boolean isValue = row.defaultText().isEmpty() && row.shownDefault().contains("<");
             String text = isValue ? row.shownDefault() : row.defaultText();
             String value = row.isSwitch() || number ? text : "\"" + text + "\"";
@@ -288,7 +287,7 @@ final class ManPages {
     }
 
     private void key(ConfigKey<?> row) {
-        String bounds = row.bounds().isEmpty() ? "" : " Takes: " + row.bounds() + ".";
+        String bounds = row.bounds().isEmpty() ? "" : " Accepts " + row.bounds() + ".";
         item(
                 "\\fB" + escape(row.fileKeys().get(0)) + "\\fR = \\fI" + escape(row.placeholder()),
                 escape(row.doc() + bounds + defaultSentence(row)),
@@ -297,7 +296,9 @@ final class ManPages {
                         + "\\fR, variable \\fB"
                         + row.environmentName()
                         + "\\fR; takes effect "
-                        + (row.reloadable() ? "while the node runs." : "at the next start."));
+                        + (row.reloadable()
+                                ? "on reload, without a restart."
+                                : "at the next start."));
     }
 
     private void flag(ConfigKey<?> row) {
@@ -359,7 +360,7 @@ final class ManPages {
         wrap(text, SOURCE_WIDTH).forEach(this::line);
     }
 
-    /** Lines of words; none begins with a character that would make it a request. */
+    /** Wraps text into lines. No line starts with a period, which roff would read as a request. */
     private static List<String> wrap(String text, int width) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
@@ -375,7 +376,7 @@ final class ManPages {
         return lines;
     }
 
-    /** A break, except behind a heading, which brings its own. */
+    /** Starts a paragraph, except directly after a heading, which already starts one. */
     private void paragraph() {
         if (!page.substring(page.lastIndexOf("\n", page.length() - 2) + 1).startsWith(".S")) {
             line(".PP");

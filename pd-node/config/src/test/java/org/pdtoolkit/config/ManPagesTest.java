@@ -10,7 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The checked-in pages are what the schema says; {@code -Dtestdata.rewrite=true} renews them. */
+/**
+ * Checks that the committed man pages match the schema. Regenerate them with {@code
+ * -Dtestdata.rewrite=true}.
+ */
 class ManPagesTest {
     private static final Path ROOT = Path.of("..", "..");
 

@@ -96,7 +96,7 @@ class OriginalsTest {
         assertEquals(false, config.preVote());
         assertEquals(
                 List.of(
-                        "accepted without effect in this version:"
+                        "ignored because not implemented:"
                                 + " --enable-pprof, --logger,"
                                 + " --experimental-compact-hash-check-enabled"),
                 start.warnings());
@@ -124,10 +124,9 @@ class OriginalsTest {
         assertEquals(28, config.logFileMaxDays());
         assertEquals(
                 List.of(
-                        "accepted without effect in this version:"
-                                + " max-concurrent-tso-proxy-streamings",
-                        "[dashboard] accepted without effect in this version: enable-telemetry",
-                        "[metric] accepted without effect in this version: interval"),
+                        "ignored because not implemented:" + " max-concurrent-tso-proxy-streamings",
+                        "[dashboard] ignored because not implemented: enable-telemetry",
+                        "[metric] ignored because not implemented: interval"),
                 start.warnings());
     }
 
@@ -150,10 +149,10 @@ class OriginalsTest {
             textBlock =
                     """
                     CONTENT                      | BECAUSE
-                    lease = 3 = 4                | line 1 is not TOML
-                    lease                        | line 1 is not TOML
+                    lease = 3 = 4                | line 1 is not valid TOML
+                    lease                        | line 1 is not valid TOML
                     election-interval = 10       | no unit in "10"
-                    'tick-interval = \"100\"'    | no unit in "100"
+                    'tick-interval = \"100\"'    | missing unit in "100"
                     [lease]                      | -
                     """)
     void refusesAFileThatItCannotUnderstand(String content, String because) throws IOException {
@@ -234,9 +233,7 @@ class OriginalsTest {
         assertEquals("m5", start.config().name());
         assertEquals(
                 List.of(URI.create("http://10.0.1.11:2380")), start.config().advertisePeerUrls());
-        assertEquals(
-                List.of("accepted without effect in this version: --enable-pprof"),
-                start.warnings());
+        assertEquals(List.of("ignored because not implemented: --enable-pprof"), start.warnings());
     }
 
     @Test

@@ -1,0 +1,82 @@
+package org.pdtoolkit.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.commons.configuration2.BaseConfiguration;
+
+/**
+ * The raw values from one source: the flags, the environment, the file or the defaults.
+ *
+ * <p>An option is stored under its name as a {@link Value}, whichever alias set it. The value
+ * carries its origin because {@code CompositeConfiguration.getSource} throws for a key that several
+ * layers define. An unimplemented etcd flag is stored as a string under {@link #UNIMPLEMENTED}.
+ */
+final class ConfigLayer extends BaseConfiguration {
+    /** The key prefix of etcd flags that pd-node does not implement. */
+    static final String UNIMPLEMENTED = "unimplemented";
+
+    private final List<String> problems = new ArrayList<>();
+
+    /**
+     * The raw value of an option.
+     *
+     * @param text the string to parse; empty if the option is unset and has no fixed default
+     * @param origin the flag, variable or file key that supplied the value, for error messages
+     * @param isDefault whether {@code text} is the option's default
+     */
+    record Value(String text, String origin, boolean isDefault) {}
+
+    /** Returns the lowest layer, which has a value for every option. */
+    static ConfigLayer defaults() {
+        ConfigLayer layer = new ConfigLayer();
+        ConfigSchema.rows().forEach(option -> layer.add(option, "", "default of " + option));
+        return layer;
+    }
+
+    /**
+     * Sets an option, or records a problem if another alias has set it to a different value.
+     *
+     * @param text the value; a blank value resets the option to its default, as in pd-server's
+     *     files, unless another alias in this layer sets it
+     */
+    void add(ConfigKey<?> option, String text, String origin) {
+        Value before = (Value) getProperty(option.name());
+        String value = text.strip();
+        boolean blank = value.isEmpty();
+        if (before == null || before.isDefault()) {
+            setProperty(
+                    option.name(), new Value(blank ? option.defaultText() : value, origin, blank));
+        } else if (!blank && !parsed(option, before.text()).equals(parsed(option, value))) {
+            problems.add(
+                    String.format(
+                            "%s and %s set the same option to different values%s",
+                            before.origin(),
+                            origin,
+                            option.secret()
+                                    ? ""
+                                    : ": \"" + before.text() + "\", \"" + value + "\""));
+        }
+    }
+
+    /** Records an unimplemented etcd flag, unless this layer already has it. */
+    void addUnimplemented(String flag, String text) {
+        String key = UNIMPLEMENTED + "." + flag;
+        if (!containsKey(key)) {
+            setProperty(key, text);
+        }
+    }
+
+    /** Returns one message for each pair of conflicting aliases. */
+    List<String> problems() {
+        return problems;
+    }
+
+    /** Returns the parsed value, or the string if it is invalid, which the loader reports later. */
+    private static Object parsed(ConfigKey<?> option, String text) {
+        try {
+            return option.parse(text);
+        } catch (ConfigValueException e) {
+            return text;
+        }
+    }
+}
