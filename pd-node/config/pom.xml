@@ -65,6 +65,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- A configuration check looks up the default storage backend. -->
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>storage-file</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

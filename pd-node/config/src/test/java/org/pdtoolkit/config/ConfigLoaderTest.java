@@ -302,7 +302,7 @@ class ConfigLoaderTest {
         LoadResult.Exit warned =
                 refused(load(Map.of(), "--config-check", "--metrics-addr=10.0.0.9:9091"));
         assertEquals(LoadResult.EXIT_OK, warned.code());
-        assertTrue(warned.stdoutText().contains("metrics-addr: "), warned.stdoutText());
+        assertTrue(warned.stdoutText().contains("metrics-addr is ignored: "), warned.stdoutText());
 
         LoadResult.Exit bad = refused(load(Map.of(), "--config-check", "--lease=0"));
         assertEquals(LoadResult.EXIT_USAGE, bad.code());

@@ -242,7 +242,7 @@ final class ManPages {
             boolean scalar =
                     !(json == null || json instanceof List<?> || json instanceof Map<?, ?>);
             String byDefault = scalar ? " Default: " + ValueRange.shown(json) + "." : "";
-            String values = " Takes " + row.range().description() + "." + byDefault;
+            String values = " Accepts " + row.range().description() + "." + byDefault;
             boolean quoted = row.type().form() == ValueForm.SWITCH;
             item(
                     "\\fB" + escape(row.path()),

@@ -151,7 +151,7 @@ class OriginalsTest {
                     CONTENT                      | BECAUSE
                     lease = 3 = 4                | line 1 is not valid TOML
                     lease                        | line 1 is not valid TOML
-                    election-interval = 10       | no unit in "10"
+                    election-interval = 10       | missing unit in "10"
                     'tick-interval = \"100\"'    | missing unit in "100"
                     [lease]                      | -
                     """)

@@ -4,8 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Locale;
 
 /**
- * Keys that people can read: {@code k} and twelve digits. Any other key counts as the start, so
- * that regions of somebody else's making can still be halved, somewhere.
+ * Generates readable region keys: {@code k} followed by twelve digits. A key in another format is
+ * treated as the start or end of the key space, so that regions created by other tools can still be
+ * split.
  */
 final class DecimalKeys {
     private static final int DIGITS = 12;
@@ -13,12 +14,15 @@ final class DecimalKeys {
 
     private DecimalKeys() {}
 
-    /** The first key of part {@code part} of {@code parts} equal ones; empty for the first. */
+    /**
+     * Returns the start key of range {@code part} out of {@code parts} equal ranges. The first and
+     * last boundaries are empty.
+     */
     static ByteString boundary(long part, long parts) {
         return part == 0 || part == parts ? ByteString.EMPTY : key(COUNT / parts * part);
     }
 
-    /** A key strictly between two others; empty when there is none left. */
+    /** Returns a key strictly between two keys, or an empty key if there is none. */
     static ByteString between(ByteString start, ByteString end) {
         long from = number(start, 0);
         long until = number(end, COUNT);

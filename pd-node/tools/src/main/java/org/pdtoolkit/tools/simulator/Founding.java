@@ -22,17 +22,19 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
 
 /**
- * Brings the simulated stores into a cluster: as the first ones of a new cluster, or back into the
- * one that they were in before.
+ * Registers the simulated stores with PD. Bootstraps a new cluster, or rejoins a cluster from an
+ * earlier simulation.
  */
 final class Founding {
     private static final int SCAN = 1_000;
 
     /**
-     * @param zones number of zones the stores are labelled with; 0: none
-     * @param emptyStores the last so many hold nothing at first
-     * @param leadersOnFirst whether store 1 leads every region at first
-     * @param slowStore number of the one that says it is slow; 0: none
+     * The initial layout of the cluster.
+     *
+     * @param zones the number of zone labels; 0 for none
+     * @param emptyStores the number of stores, counted from the last, that start without regions
+     * @param leadersOnFirst whether store 1 initially leads every region
+     * @param slowStore the number of the store that reports itself as slow; 0 for none
      */
     record Plan(
             int stores,
@@ -54,9 +56,9 @@ final class Founding {
     }
 
     /**
-     * Fills the world.
+     * Adds the stores and regions to the simulation.
      *
-     * @throws StoresException the cluster has stores that are not simulated, or PD refused
+     * @throws StoresException if the cluster has real stores or PD rejects a request
      */
     void into(World world) {
         boolean bootstrapped =
@@ -114,17 +116,15 @@ final class Founding {
 
     private static void admitted(int number, ResponseHeader answer) {
         if (answer.hasError()) {
-            throw new StoresException("PD refused store " + number + ": " + answer.getError());
+            throw new StoresException("PD rejected store " + number + ": " + answer.getError());
         }
     }
 
     /**
-     * Starts a store that was stopped. One that PD has removed for good meanwhile may not come
-     * back: its machine gets a new store without data.
+     * Restarts a stopped store. If PD has made the store a tombstone in the meantime, a new empty
+     * store replaces it. Blocks for at most a few seconds.
      *
-     * <p>Blocks for seconds at most.
-     *
-     * @return how it went, for people
+     * @return the outcome, for the console
      */
     String restart(World world, SimStore store) {
         PDGrpc.PDBlockingStub calls = pd.calls(PdSession.CALL_SECONDS);
@@ -132,11 +132,11 @@ final class Founding {
         if (answer.getError().getType() == ErrorType.STORE_TOMBSTONE) {
             join(world, ids(1), store.number);
             store.removed = true;
-            return "was removed for good; a new, empty one takes its place";
+            return "is a tombstone; a new, empty store replaces it";
         }
         admitted(store.number, answer);
         store.stoppedAt = SimStore.ALIVE;
-        return "is back";
+        return "has restarted";
     }
 
     private void found(World world) {
@@ -159,7 +159,7 @@ final class Founding {
                                                 .build()));
         if (answer.getHeader().hasError() && !isBegunBy(firstStore)) {
             throw new StoresException(
-                    "PD refused to begin a cluster: " + answer.getHeader().getError());
+                    "PD rejected the bootstrap request: " + answer.getHeader().getError());
         }
         for (int i = 0; i < plan.stores(); i++) {
             join(world, firstStore + i, i + 1);
@@ -178,7 +178,10 @@ final class Founding {
         return RegionEpoch.newBuilder().setVersion(version).setConfVer(confVer).build();
     }
 
-    /** Peers go round the stores that are to hold something. */
+    /**
+     * Creates the regions and distributes their peers round-robin over the stores that are not to
+     * start empty.
+     */
     private List<SimRegion> layOut(long firstStore, int replicas) {
         int count = plan.regions();
         int holders = plan.stores() - plan.emptyStores();
@@ -200,7 +203,7 @@ final class Founding {
         return regions;
     }
 
-    /** Which store, counted from 0, gets a replica of a region; the first replica leads. */
+    /** Returns the zero-based index of the store for a replica. Replica 0 is the leader. */
     private int holder(int region, int replica, int holders) {
         if (!plan.leadersOnFirst()) {
             return (region + replica) % holders;
@@ -208,7 +211,10 @@ final class Founding {
         return replica == 0 ? 0 : 1 + (region + replica) % (holders - 1);
     }
 
-    /** It was asked twice, when the answer to the first time got lost with its leader. */
+    /**
+     * Returns whether this simulation bootstrapped the cluster. A retried Bootstrap call fails if
+     * the first one succeeded but its response was lost in a leader change.
+     */
     private boolean isBegunBy(long firstStore) {
         return stores().stream().anyMatch(store -> store.getId() == firstStore);
     }
@@ -229,10 +235,10 @@ final class Founding {
         for (Store store : known) {
             if (!SimStore.simulated(store)) {
                 throw new StoresException(
-                        "the cluster has a store that is not simulated, at "
+                        "the cluster has a real store at "
                                 + store.getAddress()
-                                + "; simulated stores would take its regions and lose them."
-                                + " Use a PD of their own");
+                                + "; simulated stores would receive its regions and lose their"
+                                + " data. Use a separate PD cluster");
             }
         }
         int highest = 0;
@@ -276,7 +282,10 @@ final class Founding {
         } while (!start.isEmpty());
     }
 
-    /** A region may still have peers on a store that was removed for good. */
+    /**
+     * Adds a placeholder for an unknown store, because a region may still have a peer on a
+     * tombstone store.
+     */
     private static void knowStore(World world, long id) {
         if (world.store(id) == null) {
             SimStore gone = new SimStore(id, 0, 0);

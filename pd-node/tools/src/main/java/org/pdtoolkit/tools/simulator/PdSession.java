@@ -35,14 +35,14 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
 import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
- * The simulated stores' connection to the leader of PD: one stream of region heartbeats a store.
+ * The simulated stores' connection to the PD leader, with one region heartbeat stream per store.
  *
- * <p>Thread: that of the simulated stores; answers are posted to it.
+ * <p>Runs on the simulator thread; gRPC callbacks are posted to that thread.
  */
 final class PdSession implements World.Pd, AutoCloseable {
     static final int CALL_SECONDS = 3;
 
-    /** For what nothing goes on without, such as to begin a cluster. */
+    /** The timeout for the calls that the simulation cannot start without, such as Bootstrap. */
     private static final int FOUNDING_SECONDS = 30;
 
     private static final long ASK_AGAIN_MILLIS = 100;
@@ -50,7 +50,7 @@ final class PdSession implements World.Pd, AutoCloseable {
     private static final long DOWN_AFTER_MILLIS = 10_000;
     private static final long BYTES_PER_MIB = 1 << 20;
 
-    /** About 10,000 keys a MiB: rows of 100 bytes. */
+    /** About 10,000 keys per MiB, which assumes 100-byte rows. */
     private static final long KEYS_PER_MIB = 10_000;
 
     private final List<String> urls;
@@ -63,7 +63,10 @@ final class PdSession implements World.Pd, AutoCloseable {
     private ManagedChannel leader;
     private RequestHeader header = RequestHeader.getDefaultInstance();
 
-    /** Tells answers of an earlier connection from those of this one. */
+    /**
+     * A counter that identifies the current connection, so that responses from earlier connections
+     * are ignored.
+     */
     private int connection;
 
     PdSession(List<String> urls, MemberChannels channels, Executor owner) {
@@ -85,7 +88,10 @@ final class PdSession implements World.Pd, AutoCloseable {
         return header;
     }
 
-    /** Blocks for seconds at most; see {@link #connected}. */
+    /**
+     * Tries to find the PD leader, blocking for a few seconds per URL at most. {@link #connected}
+     * returns the result.
+     */
     void connect() {
         disconnect();
         for (String url : urls) {
@@ -101,7 +107,7 @@ final class PdSession implements World.Pd, AutoCloseable {
                     return;
                 }
             } catch (StatusRuntimeException unreachable) {
-                // The next one may know more.
+                // Try the next URL.
             }
         }
     }
@@ -109,13 +115,13 @@ final class PdSession implements World.Pd, AutoCloseable {
     void disconnect() {
         connection++;
         leader = null;
-        streams.values().forEach(stream -> stream.cancel("another leader", null));
+        streams.values().forEach(stream -> stream.cancel("reconnecting to the PD leader", null));
         streams.clear();
     }
 
     /**
-     * Asks the leader, or the next one while the leadership changes hands: then the call may be
-     * carried out twice. Blocks; for the founding alone.
+     * Makes a blocking call to the leader and retries across leader changes, so the call may be
+     * executed twice. Used only to register stores and bootstrap the cluster.
      */
     <T> T ask(Function<PDGrpc.PDBlockingStub, T> call) {
         long end = millis() + TimeUnit.SECONDS.toMillis(FOUNDING_SECONDS);
@@ -149,7 +155,7 @@ final class PdSession implements World.Pd, AutoCloseable {
         }
     }
 
-    /** Blocks for so long at most. */
+    /** Returns a blocking stub with the given deadline. */
     PDGrpc.PDBlockingStub calls(int seconds) {
         return PDGrpc.newBlockingStub(leader).withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
@@ -158,7 +164,7 @@ final class PdSession implements World.Pd, AutoCloseable {
         return PDGrpc.newStub(leader).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** A store that has stopped says nothing more, not even goodbye. */
+    /** Cancels a stopped store's heartbeat stream without a graceful close. */
     void forget(long storeId) {
         ClientCallStreamObserver<RegionHeartbeatRequest> stream = streams.remove(storeId);
         if (stream != null) {
@@ -174,7 +180,7 @@ final class PdSession implements World.Pd, AutoCloseable {
         return orders.requests;
     }
 
-    /** What PD sends on a stream. */
+    /** Receives PD's scheduling commands on a region heartbeat stream. */
     private final class Orders
             implements ClientResponseObserver<RegionHeartbeatRequest, RegionHeartbeatResponse> {
         private final int opened;
@@ -270,7 +276,7 @@ final class PdSession implements World.Pd, AutoCloseable {
         return message.build();
     }
 
-    /** Sends the heartbeats of all stores that run. */
+    /** Sends a store heartbeat for every running store. */
     void reportStores() {
         if (leader == null) {
             return;
@@ -321,7 +327,10 @@ final class PdSession implements World.Pd, AutoCloseable {
                                 answer -> answered(store, answer), () -> {}));
     }
 
-    /** A plan's report is sent at once: PD goes on when all stores have reported. */
+    /**
+     * Handles a store heartbeat response. Reports the result of a recovery plan immediately,
+     * because PD waits for the reports of all stores.
+     */
     private void answered(SimStore store, StoreHeartbeatResponse answer) {
         store.answered = true;
         if (!answer.hasRecoveryPlan() || !store.alive()) {
@@ -372,7 +381,7 @@ final class PdSession implements World.Pd, AutoCloseable {
         }
     }
 
-    /** The one answer of a call, on the thread of the stores. */
+    /** Posts the response of a unary call to the simulator thread. */
     private final class Answer<T> implements StreamObserver<T> {
         private final Consumer<T> answered;
         private final Runnable failed;
@@ -394,7 +403,7 @@ final class PdSession implements World.Pd, AutoCloseable {
 
         @Override
         public void onCompleted() {
-            // there was an answer
+            // onNext has already handled the response.
         }
     }
 

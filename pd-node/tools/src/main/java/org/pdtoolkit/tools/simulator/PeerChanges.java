@@ -6,14 +6,17 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
 import org.pdtoolkit.wire.pdpb.ChangePeer;
 
-/** Changes of a region's peers, applied as TiKV applies them. */
+/** Applies configuration changes to a region's peers as TiKV does. */
 final class PeerChanges {
     private PeerChanges() {}
 
     /**
-     * @param changes none: leave the joint state; one: at once; more: by way of a joint state
-     * @param snapshotEnd when a new peer on that store will have all data
-     * @return whether anything changed; a change that does not fit is left alone
+     * Applies the changes unless one of them is invalid for the region.
+     *
+     * @param changes an empty list leaves the joint state, a single change applies directly, and
+     *     several changes enter a joint state
+     * @param snapshotEnd maps a store id to the time at which a new peer there has caught up
+     * @return whether the region changed
      */
     static boolean apply(
             SimRegion region, List<ChangePeer> changes, LongUnaryOperator snapshotEnd) {
@@ -71,7 +74,8 @@ final class PeerChanges {
                 PeerRole role = joint && votes ? PeerRole.DemotingVoter : PeerRole.Learner;
                 put(region, wanted, there, role, snapshotEnd);
             }
-            case UNRECOGNIZED -> throw new IllegalStateException("fits() lets none pass");
+            case UNRECOGNIZED ->
+                    throw new IllegalStateException("fits() should have rejected this change type");
         }
     }
 

@@ -17,11 +17,10 @@ import org.pdtoolkit.wire.raft_serverpb.RaftLocalState;
 import org.pdtoolkit.wire.raft_serverpb.RegionLocalState;
 
 /**
- * A store's part in unsafe recovery: it does what PD's plan says, then reports all its peers.
+ * A store's side of unsafe recovery: executes PD's plan and then reports all of the store's peers.
  *
- * <p>Source: TiKV's {@code unsafe_recovery.rs} and its handling of store heartbeats.
- *
- * <p>Thread: that of the simulated stores.
+ * <p>Follows TiKV's {@code unsafe_recovery.rs} and its handling of store heartbeats. Runs on the
+ * simulator thread.
  */
 final class RecoveryWork {
     private final World world;
@@ -30,7 +29,7 @@ final class RecoveryWork {
         this.world = world;
     }
 
-    /** Returns the report that PD waits for. */
+    /** Executes the plan and returns the store report that PD waits for. */
     StoreReport carryOut(SimStore store, RecoveryPlan plan, long now) {
         if (plan.hasForceLeader()) {
             for (long region : plan.getForceLeader().getEnterForceLeadersList()) {
@@ -40,7 +39,7 @@ final class RecoveryWork {
             plan.getCreatesList().forEach(region -> create(region, now));
             plan.getTombstonesList().forEach(region -> delete(store, world.region(region)));
             plan.getDemotesList().forEach(demotion -> demote(store, demotion, now));
-            // Such a plan ends with that, even an empty one.
+            // Any plan without a force-leader step, even an empty one, ends forced leadership.
             release(store, now);
         }
         return report(store, plan.getStep());
@@ -58,7 +57,7 @@ final class RecoveryWork {
         }
     }
 
-    /** Begins an empty region. Keys of which a store still has data are not given away. */
+    /** Creates an empty region, unless a running store still has data in its key range. */
     private void create(Region wanted, long now) {
         SimRegion made = new SimRegion(wanted, wanted.getPeers(0).getId(), 0);
         List<SimRegion> before =
@@ -90,7 +89,7 @@ final class RecoveryWork {
         }
     }
 
-    /** Makes learners of voters that are gone, so that those that are left are a majority. */
+    /** Demotes the failed voters to learners, so that the remaining voters form a majority. */
     private void demote(SimStore store, DemoteFailedVoters demotion, long now) {
         SimRegion region = world.region(demotion.getRegionId());
         if (region == null || !region.forced || region.leader().getStoreId() != store.id) {

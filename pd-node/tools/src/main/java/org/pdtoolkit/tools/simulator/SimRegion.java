@@ -13,12 +13,12 @@ import org.pdtoolkit.wire.metapb.PeerRole;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 
-/** A region as its Raft group has it. Thread: that of the simulated stores. */
+/** The state of a simulated region's Raft group. Used only on the simulator thread. */
 final class SimRegion {
-    /** Rows of 1 KiB, an entry each. */
+    /** Assumes one log entry per 1 KiB row. */
     private static final double ENTRIES_PER_MIB = 1_024;
 
-    /** Where the log of a region of TiKV begins. */
+    /** The initial log index of a TiKV region. */
     private static final double FIRST_ENTRIES = 5;
 
     final long id;
@@ -29,21 +29,24 @@ final class SimRegion {
     long term = 6;
     double sizeMib;
 
-    /** Share of all writes that go to this region. */
+    /** This region's relative share of all writes. */
     double heat = 1;
 
-    /** MiB written since the last report. */
+    /** MiB written since the last heartbeat. */
     double written;
 
     long reportedAt;
 
-    /** Asks PD for ids; nothing else may change it meanwhile. */
+    /** True while the region waits for split ids from PD; it accepts no commands until then. */
     boolean splitting;
 
-    /** Not to be split before; PD had no ids for it. */
+    /** The earliest time to retry a split that PD rejected. */
     long splitAfter;
 
-    /** Its leader leads although most voters are gone; the region takes no writes or changes. */
+    /**
+     * True while the region has a forced leader without a quorum; it then accepts no writes or
+     * commands.
+     */
     boolean forced;
 
     long forcedAt;
@@ -52,10 +55,13 @@ final class SimRegion {
     private long leaderPeerId;
     private double entries = FIRST_ENTRIES;
 
-    /** Peer to the time at which it will have all data. */
+    /** The time at which each pending peer catches up, by peer id. */
     private final Map<Long, Long> catchingUp = new HashMap<>(0);
 
-    /** Peers that their stores have deleted although the region still counts them. */
+    /**
+     * The ids of peers that their stores have deleted but that are still in the region's
+     * configuration.
+     */
     private final Set<Long> givenUp = new HashSet<>(0);
 
     SimRegion(Region meta, long leaderPeerId, double sizeMib) {
@@ -91,7 +97,7 @@ final class SimRegion {
         return peer(leaderPeerId);
     }
 
-    /** Null when there is none of that id. */
+    /** Returns the peer with the given id, or null. */
     Peer peer(long peerId) {
         return peers.stream().filter(peer -> peer.getId() == peerId).findFirst().orElse(null);
     }
@@ -112,7 +118,7 @@ final class SimRegion {
         entries += mib * ENTRIES_PER_MIB;
     }
 
-    /** Index of the last entry of its log, which every peer with its data has. */
+    /** Returns the last log index, which is the same on every peer that has caught up. */
     long lastIndex() {
         return (long) entries;
     }
@@ -151,12 +157,18 @@ final class SimRegion {
         return peers.stream().filter(peer -> catchingUp.containsKey(peer.getId())).toList();
     }
 
-    /** Whether a peer has just got the last of its data. */
+    /**
+     * Removes the peers that have caught up from the pending peers, and returns whether there were
+     * any.
+     */
     boolean caughtUp(long now) {
         return !catchingUp.isEmpty() && catchingUp.values().removeIf(at -> at <= now);
     }
 
-    /** Whether more than half of the voters are there, in both halves of a joint state. */
+    /**
+     * Returns whether a majority of voters match the predicate, in both configurations of a joint
+     * state.
+     */
     boolean majority(Predicate<Peer> there) {
         return majority(there, PeerRole.DemotingVoter) && majority(there, PeerRole.IncomingVoter);
     }

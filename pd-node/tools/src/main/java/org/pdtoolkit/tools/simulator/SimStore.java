@@ -4,41 +4,44 @@ import java.util.Map;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
-/** A simulated store. Thread: that of the simulated stores. */
+/** A simulated store. Used only on the simulator thread. */
 final class SimStore {
-    /** Tells simulated stores from real ones, which must never meet in one cluster. */
+    /**
+     * The address prefix that identifies simulated stores, which must never share a cluster with
+     * real ones.
+     */
     private static final String ADDRESS = "simulated-store-";
 
-    /** Recent enough for joint consensus and batches of splits. */
+    /** A TiKV version that supports joint consensus and batch splits. */
     private static final String VERSION = "8.5.0";
 
     static final long ALIVE = Long.MAX_VALUE;
 
     final long id;
 
-    /** Counted from 1, as people name it. */
+    /** The one-based number that identifies the store in flags and output. */
     final int number;
 
     final long capacityMib;
 
-    /** When it stopped; {@link #ALIVE} while it runs. */
+    /** The time at which the store stopped, or {@link #ALIVE} while it runs. */
     long stoppedAt = ALIVE;
 
     boolean slow;
 
-    /** PD has answered a heartbeat, so it shows the store as up. */
+    /** True once PD has responded to a heartbeat and therefore shows the store as up. */
     boolean answered;
 
-    /** PD has removed it for good; what it had is lost. */
+    /** True if the store is a tombstone, whose data is lost. */
     boolean removed;
 
-    /** MiB that all its peers have written since the last heartbeat. */
+    /** MiB written by the store's peers since the last store heartbeat. */
     double written;
 
-    /** Unix time of that heartbeat; 0 before the first. */
+    /** The Unix time of the last store heartbeat, or 0 before the first. */
     long heardOfSeconds;
 
-    /** When it can begin to take in the next snapshot. */
+    /** The time at which the store can start receiving the next snapshot. */
     long snapshotsUntil;
 
     SimStore(long id, int number, long capacityMib) {
@@ -55,7 +58,7 @@ final class SimStore {
         return store.getAddress().startsWith(ADDRESS);
     }
 
-    /** The number in the address of a simulated store. */
+    /** Returns the store number from a simulated store's address. */
     static int number(Store store) {
         String address = store.getAddress();
         return Integer.parseInt(address.substring(ADDRESS.length(), address.indexOf(':')));

@@ -18,15 +18,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code pd-node stores}. */
+/** The {@code pd-node stores} command, which runs the store simulator. */
 @Command(
         name = "pd-node stores",
         sortOptions = false,
         description = {
-            "Runs simulated stores: they hold regions without data, report them to a PD, grow,"
-                    + " split, merge, and do what PD says. Any PD will do.",
-            "A store stops, as if its machine had lost power, while the file DIR/store-N.stopped"
-                    + " is there."
+            "Runs simulated TiKV stores against pd-node or pd-server. Their regions hold"
+                    + " no data, but they send heartbeats, grow, split, merge, and execute PD's"
+                    + " commands.",
+            "To simulate a power failure of store N, create the file DIR/store-N.stopped."
+                    + " Delete the file to restart the store."
         },
         footer = "Example: pd-node stores --pd http://127.0.0.1:2379 --stores 4 --regions 100")
 public final class StoresCommand implements Runnable {
@@ -41,84 +42,98 @@ public final class StoresCommand implements Runnable {
             split = ",",
             paramLabel = "URL",
             defaultValue = "http://127.0.0.1:2379",
-            description = "Client URLs of the PD (${DEFAULT-VALUE}).")
+            description = "Client URLs of PD (default: ${DEFAULT-VALUE}).")
     private List<String> urls;
 
-    @Option(names = "--stores", defaultValue = "3", description = "How many (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--stores",
+            defaultValue = "3",
+            description = "Number of stores (default: ${DEFAULT-VALUE}).")
     private int stores;
 
     @Option(
             names = "--regions",
             defaultValue = "30",
-            description = "Regions of a new cluster (${DEFAULT-VALUE}).")
+            description = "Number of regions in a new cluster (default: ${DEFAULT-VALUE}).")
     private int regions;
 
     @Option(
             names = "--replicas",
             defaultValue = "3",
-            description = "Peers a region has at first (${DEFAULT-VALUE}).")
+            description = "Initial number of replicas per region (default: ${DEFAULT-VALUE}).")
     private int replicas;
 
     @Option(
             names = "--region-mib",
             defaultValue = "64",
-            description = "Size of a region at first (${DEFAULT-VALUE}).")
+            description = "Initial region size in MiB (default: ${DEFAULT-VALUE}).")
     private double regionMib;
 
     @Option(
             names = "--split-mib",
             defaultValue = "96",
-            description = "A region beyond this size splits (${DEFAULT-VALUE}).")
+            description =
+                    "Region size in MiB above which a region splits (default: ${DEFAULT-VALUE}).")
     private double splitMib;
 
     @Option(
             names = "--write-mib",
             defaultValue = "1",
-            description = "MiB written in a second, over all regions (${DEFAULT-VALUE}).")
+            description = "Total write rate over all regions in MiB/s (default: ${DEFAULT-VALUE}).")
     private double writeMib;
 
     @Option(
             names = "--capacity-gib",
-            description = "Size of each store (100, or twice what its regions take at first).")
+            description =
+                    "Capacity of each store in GiB (default: 100, or twice its initial"
+                            + " data if that is more).")
     private Long capacityGib;
 
-    @Option(names = "--zones", description = "Labels the stores with this many zones in turn.")
+    @Option(
+            names = "--zones",
+            description = "Number of zone labels, assigned to the stores round-robin.")
     private int zones;
 
     @Option(
             names = "--empty",
             paramLabel = "N",
-            description = "The last N stores hold nothing at first.")
+            description = "Start the last N stores without regions.")
     private int empty;
 
-    @Option(names = "--leaders-on-first", description = "Store 1 leads every region at first.")
+    @Option(names = "--leaders-on-first", description = "Start with all region leaders on store 1.")
     private boolean leadersOnFirst;
 
-    @Option(names = "--slow", paramLabel = "STORE", description = "This store says it is slow.")
+    @Option(
+            names = "--slow",
+            paramLabel = "STORE",
+            description = "Make this store (1 to --stores) report itself as slow.")
     private int slow;
 
     @Option(
             names = "--heartbeat",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "Between two heartbeats of a store (${DEFAULT-VALUE}).")
+            description = "Store heartbeat interval (default: ${DEFAULT-VALUE}).")
     private int heartbeatSeconds;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where stores are stopped.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Directory to watch for store-N.stopped files.")
     private Path dir;
 
     @Option(
             names = "--until-quiet",
             paramLabel = "SECONDS",
             description =
-                    "Ends when PD has changed nothing for so long, and prints what it took as one"
-                            + " line of JSON.")
+                    "Exit once PD has changed nothing for this long, and print"
+                            + " statistics as one line of JSON.")
     private int untilQuiet;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Print this text and exit.")
+            description = "Print this help and exit.")
     private boolean help;
 
     @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
@@ -130,10 +145,10 @@ public final class StoresCommand implements Runnable {
     }
 
     /**
-     * Runs the stores until they are told to stop.
+     * Runs the simulator until the process is stopped or {@code --until-quiet} ends it.
      *
-     * @param args the words after {@code stores}
-     * @return the exit code: 0 fine, 1 PD refused or something else failed, 2 wrong arguments
+     * @param args the arguments after {@code stores}
+     * @return the exit code: 0 for success, 1 for a failure, 2 for invalid arguments
      */
     public static int run(String[] args, PrintStream out, PrintStream err) {
         CommandLine line = new CommandLine(new StoresCommand(out));
@@ -147,7 +162,7 @@ public final class StoresCommand implements Runnable {
 
     private static String message(Exception failure) {
         if (failure instanceof StatusRuntimeException call) {
-            return "PD did not do what it was asked: " + call.getStatus();
+            return "request to PD failed: " + call.getStatus();
         }
         return failure instanceof StoresException
                 ? failure.getMessage()
@@ -156,16 +171,20 @@ public final class StoresCommand implements Runnable {
 
     @Override
     public void run() {
-        check(stores >= 1 && stores <= 1_000, "--stores takes 1 to 1000");
-        check(regions >= 1 && regions <= 1_000_000, "--regions takes 1 to 1000000");
-        check(replicas >= 1, "--replicas takes 1 or more");
-        check(heartbeatSeconds >= 1, "--heartbeat takes 1 or more");
-        check(regionMib >= 0 && splitMib > 0 && writeMib >= 0, "sizes are not negative");
-        check(empty >= 0 && stores - empty >= 1, "--empty must leave a store that holds regions");
+        check(stores >= 1 && stores <= 1_000, "invalid --stores: expected 1 to 1000");
+        check(regions >= 1 && regions <= 1_000_000, "invalid --regions: expected 1 to 1000000");
+        check(replicas >= 1, "invalid --replicas: expected at least 1");
+        check(heartbeatSeconds >= 1, "invalid --heartbeat: expected at least 1");
+        check(
+                regionMib >= 0 && splitMib > 0 && writeMib >= 0,
+                "--split-mib must be positive; --region-mib and --write-mib must not be negative");
+        check(
+                empty >= 0 && stores - empty >= 1,
+                "invalid --empty: expected 0 to one less than --stores");
         check(
                 !leadersOnFirst || stores - empty >= 2,
-                "--leaders-on-first needs a second store that holds regions");
-        // What PD still answers at the end is passed over.
+                "--leaders-on-first requires at least two stores that start with regions");
+        // Discard responses that arrive from PD after shutdown.
         ScheduledExecutorService thread =
                 new ScheduledThreadPoolExecutor(
                         1, task -> new Thread(task, "stores"), new DiscardPolicy());
@@ -192,18 +211,21 @@ public final class StoresCommand implements Runnable {
         }
     }
 
-    /** Ends the run: PD has nothing more to do. */
+    /** Thrown to end the run when the {@code --until-quiet} period has passed. */
     private static final class Quiet extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** One run, on the thread of the stores. */
+    /** The state of one simulation run. Used only on the simulator thread. */
     private final class Run {
         private final PdSession pd;
         private final World world;
         private Founding founding;
 
-        /** PD has heard of all of them. What the stores are up to begins, and so does the clock. */
+        /**
+         * True once all stores and regions have been reported to PD. Store failures and time
+         * measurement start then.
+         */
         private boolean known;
 
         private long began;
@@ -248,7 +270,7 @@ public final class StoresCommand implements Runnable {
                 began = now;
                 world.tally.changedAt = now;
                 if (untilQuiet == 0) {
-                    // scripts/playground waits for these words.
+                    // scripts/playground waits for this message.
                     out.println("all " + world.stores().size() + " stores have joined");
                 }
             }
@@ -281,7 +303,10 @@ public final class StoresCommand implements Runnable {
             world.reportAll();
         }
 
-        /** Stores that are full from the beginning would leave PD nothing to do. */
+        /**
+         * Returns the capacity per store. The default leaves free space, because PD cannot move
+         * regions to full stores.
+         */
         private long capacityMib() {
             long needed = (long) (2.0 * regions * replicas * regionMib / stores);
             return capacityGib != null ? capacityGib << 10 : Math.max(CAPACITY_MIB, needed);
@@ -303,7 +328,7 @@ public final class StoresCommand implements Runnable {
             }
         }
 
-        /** Without PD a store does not start; it is tried again at the next tick. */
+        /** Restarts a store. If PD is unreachable, a later tick retries. */
         private void start(SimStore store) {
             try {
                 out.println("store " + store.number + " " + founding.restart(world, store));

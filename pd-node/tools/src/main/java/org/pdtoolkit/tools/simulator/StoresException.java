@@ -1,6 +1,6 @@
 package org.pdtoolkit.tools.simulator;
 
-/** The simulated stores cannot go on; the message says why and what to do. */
+/** Thrown when the simulation cannot continue. The message is shown to the user. */
 final class StoresException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -2,9 +2,12 @@ package org.pdtoolkit.tools.simulator;
 
 import java.util.Locale;
 
-/** What PD has made the stores do so far. Thread: that of the simulated stores. */
+/**
+ * Counts the scheduling changes that the simulated stores have executed. Used only on the simulator
+ * thread.
+ */
 final class Tally {
-    /** What PD has sent, whether it could be done or not. */
+    /** The number of commands received from PD, including those that were ignored. */
     long commands;
 
     long leadersMoved;
@@ -13,10 +16,10 @@ final class Tally {
     long splits;
     long merges;
 
-    /** Of the last of them, or of the start. */
+    /** The time of the last change, or of the start of the run. */
     long changedAt;
 
-    /** When there was something last that PD could not be told yet. */
+    /** The last time at which a region heartbeat could not be sent. */
     long unheardAt;
 
     @Override

@@ -17,39 +17,44 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.SplitID;
 
 /**
- * What the simulated stores hold, and what happens to it: data grow, regions split, leaders are
- * elected when a store stops, and PD's commands are obeyed.
+ * The simulated stores and regions. Regions grow and split, elect a new leader when a store stops,
+ * and execute PD's commands.
  *
- * <p>Thread: that of the simulated stores.
+ * <p>Used only on the simulator thread.
  */
 final class World {
     private static final long REPORT_MILLIS = 60_000;
 
-    /** Between the reports of regions whose ids follow each other; spreads any ids evenly. */
+    /**
+     * The heartbeat offset between consecutive region ids, chosen to spread any set of ids evenly
+     * over the interval.
+     */
     private static final long REPORTS_APART_MILLIS = 37_081;
 
     private static final long UNREPORTED = Long.MIN_VALUE / 2;
     private static final long ELECTION_MILLIS = 10_000;
     private static final long SPLIT_RETRY_MILLIS = 5_000;
 
-    /** How long a peer leads by force when PD does not say when to end it. */
+    /** The time after which a forced leader steps down if PD has not ended the recovery. */
     private static final long FORCED_MILLIS = 60_000;
 
-    /** How quickly a store takes in snapshots. */
+    /** The rate at which a store receives snapshots. */
     private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
 
     /**
-     * @param splitMib a region beyond this asks to be split
-     * @param writeMibPerSecond to all regions together
+     * The simulated workload.
+     *
+     * @param splitMib the size above which a region requests a split
+     * @param writeMibPerSecond the total write rate over all regions
      */
     record Load(double splitMib, double writeMibPerSecond) {}
 
-    /** How the world speaks to PD. Answers come back as calls of the world's methods. */
+    /** Sends requests to PD. Responses arrive as calls to the methods of {@link World}. */
     interface Pd {
-        /** Returns whether it could be sent. */
+        /** Sends a region heartbeat and returns whether it could be sent. */
         boolean report(SimRegion region);
 
-        /** Asks for ids, so that the region can be split at {@code keys}. */
+        /** Requests the ids for splitting the region at {@code keys}. */
         void askSplit(SimRegion region, List<ByteString> keys);
 
         void reportSplit(List<Region> regions);
@@ -65,7 +70,7 @@ final class World {
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private long lastTick;
 
-    /** Some region still counts a peer that its store has deleted. */
+    /** True once a store has deleted a peer that is still in its region's configuration. */
     private boolean peersDeleted;
 
     World(Load load, Pd pd) {
@@ -82,7 +87,7 @@ final class World {
         byStart.put(region.startKey, region);
     }
 
-    /** All but those that PD has removed for good. */
+    /** Returns all stores except tombstones. */
     Collection<SimStore> stores() {
         return stores.values().stream().filter(store -> !store.removed).toList();
     }
@@ -99,13 +104,13 @@ final class World {
         return regions.get(id);
     }
 
-    /** Forgets a region whose data are lost, so that another one can have its keys. */
+    /** Removes a region whose data is lost, so that another region can take over its key range. */
     void forget(SimRegion region) {
         regions.remove(region.id);
         byStart.remove(region.startKey);
     }
 
-    /** What each store holds, as JSON. */
+    /** Returns the leader and peer counts of each store as JSON. */
     String shares() {
         StringBuilder text = new StringBuilder("[");
         for (SimStore store : stores()) {
@@ -126,12 +131,14 @@ final class World {
         return text.append(']').toString();
     }
 
-    /** A new PD leader has to hear everything again. */
+    /** Schedules a heartbeat for every region, for a new PD leader. */
     void reportAll() {
         regions.values().forEach(region -> region.reportedAt = UNREPORTED);
     }
 
-    /** Whether PD has heard of every store and been told of every region. */
+    /**
+     * Returns whether PD has acknowledged every store and a heartbeat was sent for every region.
+     */
     boolean allReported() {
         return stores().stream().allMatch(store -> store.answered)
                 && regions.values().stream().allMatch(region -> region.reportedAt != UNREPORTED);
@@ -173,14 +180,14 @@ final class World {
         return stores.get(peer.getStoreId()).alive() && !region.gaveUp(peer);
     }
 
-    /** Whether the region has a leader that most voters follow. */
+    /** Returns whether the region has a live, regularly elected leader and a quorum. */
     boolean works(SimRegion region) {
         return !region.forced
                 && there(region, region.leader())
                 && region.majority(peer -> there(region, peer));
     }
 
-    /** Lets a peer lead although most voters are gone, until {@link #release}. */
+    /** Makes a peer the forced leader of a region without a quorum, until {@link #release}. */
     void force(SimRegion region, Peer peer, long now) {
         region.lead(peer.getId());
         region.forced = true;
@@ -188,7 +195,7 @@ final class World {
         report(region, now);
     }
 
-    /** The forced leader steps down. The region goes on if most voters are there by now. */
+    /** Ends forced leadership. The region resumes if it now has a quorum. */
     void release(SimRegion region, long now) {
         region.forced = false;
         if (works(region)) {
@@ -203,14 +210,14 @@ final class World {
     }
 
     /**
-     * A region reports once a minute, at a time of its own: those of a cluster that has grown do
-     * not all speak at once.
+     * Returns the index of the region's one-minute heartbeat interval. Each region has its own
+     * offset, so that heartbeats do not arrive in bursts.
      */
     private static long minute(SimRegion region, long time) {
         return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, REPORT_MILLIS);
     }
 
-    /** What cannot be sent now is sent soon. */
+    /** Sends a region heartbeat, or schedules a retry for the next tick if it cannot be sent. */
     void report(SimRegion region, long now) {
         if (pd.report(region)) {
             region.reportedAt = now;
@@ -221,7 +228,10 @@ final class World {
         }
     }
 
-    /** Lets another peer lead when the leader has been gone for an election. */
+    /**
+     * Elects a new leader once the old leader has been down for the election timeout. Returns
+     * whether the leader changed.
+     */
     private boolean elect(SimRegion region, long now) {
         if (there(region, region.leader())) {
             return false;
@@ -241,7 +251,7 @@ final class World {
         return true;
     }
 
-    /** Obeys what PD says, as the region's leader would. */
+    /** Executes a command from PD as the region's leader would. */
     void obey(RegionHeartbeatResponse order, long now) {
         tally.commands++;
         SimRegion region = regions.get(order.getRegionId());
@@ -363,13 +373,16 @@ final class World {
                 && (region.endKey.isEmpty() || order.compare(key, region.endKey) < 0);
     }
 
-    /** PD has no ids for a split just now; the region asks again later. */
+    /** Handles PD's rejection of a split request; the region retries later. */
     void splitRefused(SimRegion region) {
         region.splitting = false;
         region.splitAfter = lastTick + SPLIT_RETRY_MILLIS;
     }
 
-    /** The region keeps its last part; the parts before it become new regions. */
+    /**
+     * Splits the region with the ids from PD. The region keeps its last range, and the other ranges
+     * become new regions.
+     */
     void splitGranted(SimRegion region, List<ByteString> keys, List<SplitID> ids) {
         region.splitting = false;
         if (ids.size() != keys.size()) {

@@ -1,8 +1,10 @@
 /**
- * Simulated stores: they speak gRPC to a real PD, hold regions without data, and do what PD tells
- * them. For trying things out and for comparing how clusters are balanced.
+ * Implements {@code pd-node stores}, a TiKV simulator for experiments and for comparing how
+ * clusters are balanced. The simulated stores connect to a real PD over gRPC, hold regions without
+ * data, and execute PD's commands.
  *
- * <p>Start with {@link org.pdtoolkit.server.stores.StoresCommand}; {@code World} is what the stores
- * hold, {@code PdSession} how they speak.
+ * <p>Start with {@link org.pdtoolkit.tools.simulator.StoresCommand}. {@link
+ * org.pdtoolkit.tools.simulator.World} holds the stores and regions, and {@link
+ * org.pdtoolkit.tools.simulator.PdSession} talks to PD.
  */
 package org.pdtoolkit.tools.simulator;

@@ -17,8 +17,8 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * Makes of a snapshot's content that of a member of a new cluster: keys, leases, users and alarms
- * stay; identity, log and members are those of the new one. Thread: one.
+ * Transforms a snapshot's content into the content of a member of a new cluster. Keeps the keys,
+ * leases, users and alarms, and replaces the identity, the log and the members. Not thread-safe.
  */
 final class FoundedContent implements ContentSink {
     private final ContentSink target;
@@ -26,17 +26,23 @@ final class FoundedContent implements ContentSink {
     private final long bump;
     private final RestoreMargins margins;
 
-    /** Pairs of {@code META} to be handed over in their place, instead of one of the same key. */
+    /**
+     * The new {@code META} pairs still to be merged into the stream in key order. Each replaces a
+     * snapshot pair with the same key.
+     */
     private final TreeMap<Bytes, Bytes> own;
 
-    /** Key of the last own pair that was handed over. */
+    /** The key of the last new pair that was written. */
     private Bytes replaced;
 
     private Space last = Space.HISTORY;
     private long revision = StoredHistory.FIRST_REVISION;
 
     /**
-     * @param bump how much newer the revision gets, with all history compacted; 0 for neither
+     * Creates the transformer.
+     *
+     * @param bump the amount to add to the revision, which also marks all history as compacted; 0
+     *     does neither
      */
     FoundedContent(ContentSink target, FoundedGroup group, long bump, RestoreMargins margins) {
         this.margins = margins;
@@ -57,7 +63,7 @@ final class FoundedContent implements ContentSink {
 
     @Override
     public void entry(LogRecord entry) {
-        // A log without a head has no entries: the decoder refuses them.
+        // The decoder rejects entries in a stream without log metadata.
     }
 
     @Override
@@ -104,7 +110,11 @@ final class FoundedContent implements ContentSink {
         if (revision > Long.MAX_VALUE - bump) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    "revision " + revision + " cannot be raised by " + bump + ": choose less");
+                    "revision "
+                            + revision
+                            + " would overflow if raised by "
+                            + bump
+                            + ": choose a smaller --bump-revision");
         }
         Pair compacted = StoredHistory.compacted(revision + bump);
         own.put(compacted.key(), compacted.value());
@@ -113,17 +123,17 @@ final class FoundedContent implements ContentSink {
 
     @Override
     public void snapshot(long index, long term) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no Raft snapshot.
     }
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no Raft snapshot.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no regions.
     }
 
     @Override

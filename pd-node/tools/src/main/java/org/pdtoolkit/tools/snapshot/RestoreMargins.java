@@ -10,23 +10,23 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * Raises the stored id and timestamp limits of a snapshot, because the old cluster went on
- * allocating after the snapshot was taken.
+ * Raises the stored id and timestamp limits in a snapshot, because the old cluster continued to
+ * allocate after the snapshot was taken.
  *
- * <p>Every version of those keys is rewritten in place. Revisions therefore stay as they are, and
- * the result depends only on the snapshot and the margins, so all members restore the same data.
+ * <p>Every version of those keys is rewritten in place. Revisions therefore do not change, and the
+ * result depends only on the snapshot and the margins, so all members restore the same data.
  */
 final class RestoreMargins {
     private static final Bytes PD_PREFIX = Bytes.utf8("/pd/");
 
-    /** The keys of {@code KeyPath}: allocId, timestamp and allocatorTimestamp. */
+    /** Matches the keys of the id limit and of the global and local timestamp limits. */
     private static final Pattern LIMITS =
             Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
 
-    /** Leaves nearly all ids, whatever the margin. */
+    /** The maximum id margin, which leaves most of the id space available. */
     static final long IDS_MAX = 1L << 60;
 
-    /** Ten years. */
+    /** The maximum timestamp margin: ten years. */
     static final long SECONDS_MAX = 10L * 365 * 24 * 3_600;
 
     private final long ids;

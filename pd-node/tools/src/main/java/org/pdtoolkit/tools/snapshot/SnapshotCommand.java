@@ -6,10 +6,10 @@ import org.pdtoolkit.tools.storage.ToolCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code pd-node snapshot}. */
+/** The {@code pd-node snapshot} command and its subcommands. */
 @Command(
         name = "pd-node snapshot",
-        description = "Looks into a saved snapshot, and founds a cluster from it.",
+        description = "Inspects a saved snapshot, or restores a cluster from it.",
         subcommands = {SnapshotStatusCommand.class, SnapshotRestoreCommand.class},
         footer = "Example: pd-node snapshot status backup.db")
 public final class SnapshotCommand extends ToolCommand {
@@ -18,16 +18,16 @@ public final class SnapshotCommand extends ToolCommand {
     }
 
     /**
-     * Runs one command.
+     * Runs a subcommand.
      *
-     * @param args the words after {@code snapshot}
+     * @param args the arguments after {@code snapshot}
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
         return of(new Streams(in, out, err)).execute(args);
     }
 
-    /** The command model, also for the manual. */
+    /** Returns the picocli model, which also generates the man page. */
     static CommandLine of(Streams streams) {
         return new SnapshotCommand(streams).commandLine();
     }

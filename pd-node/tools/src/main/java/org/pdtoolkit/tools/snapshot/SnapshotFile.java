@@ -19,31 +19,31 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * A file that a client saved from the Snapshot call, {@link SnapshotFormat}.
+ * A file in {@link SnapshotFormat} that a client saved from etcd's Snapshot RPC.
  *
- * @param bytes of content and padding
+ * @param bytes the size of the content and padding, without the trailing digest
  */
 record SnapshotFile(Path path, long bytes) {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int HEAD_BYTES = 20;
 
-    /** Where bbolt, the store of etcd, has its magic number, and how it looks there. */
+    /** The offset of the magic number in a bbolt database, which is etcd's own snapshot format. */
     private static final int BBOLT_OFFSET = 16;
 
     private static final int BBOLT = 0xed0cdaed;
 
     /**
-     * Looks at size, first bytes and digest.
+     * Validates the file's size, magic number and digest.
      *
-     * @param checkDigest false takes a file whose digest is wrong or missing; the checksums inside
-     *     of the content are checked all the same
-     * @throws OfflineException saying what the file is instead
+     * @param checkDigest if false, accepts a wrong or missing digest; the checksums inside the
+     *     content are still verified
+     * @throws OfflineException if the file is not a valid snapshot
      */
     static SnapshotFile open(Path path, boolean checkDigest) throws IOException {
         if (!Files.isRegularFile(path)) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    path + ": there is no such file. Give what 'etcdctl snapshot save' has saved");
+                    path + ": no such file. Give a file saved by 'etcdctl snapshot save'");
         }
         long size = Files.size(path);
         requireOurs(path);
@@ -54,8 +54,8 @@ record SnapshotFile(Path path, long bytes) {
                     path,
                     "its size, "
                             + size
-                            + " bytes, is not that of a whole snapshot: it was cut"
-                            + " short, or something was added");
+                            + " bytes, is not valid for a snapshot: the file is truncated or"
+                            + " has extra bytes");
         }
         SnapshotFile file =
                 new SnapshotFile(path, digest ? size - SnapshotFormat.DIGEST_BYTES : size);
@@ -82,8 +82,8 @@ record SnapshotFile(Path path, long bytes) {
             throw new OfflineException(
                     ExitCode.DAMAGED,
                     path
-                            + ": a snapshot of etcd itself (a bbolt database), which this program"
-                            + " does not read. Restore it with etcdutl into an etcd, and copy the"
+                            + ": this is an etcd snapshot (a bbolt database), which pd-node"
+                            + " cannot read. Restore it into etcd with etcdutl, then copy the"
                             + " keys with 'etcdctl make-mirror'");
         }
         throw new OfflineException(
@@ -91,7 +91,7 @@ record SnapshotFile(Path path, long bytes) {
                 path
                         + ": not a snapshot: it does not begin with \""
                         + new String(ContentFormat.MAGIC, StandardCharsets.US_ASCII)
-                        + "\". Give what 'etcdctl snapshot save' has saved from a pd-node");
+                        + "\". Give a file that 'etcdctl snapshot save' saved from pd-node");
     }
 
     private void requireDigest() throws IOException {
@@ -101,7 +101,7 @@ record SnapshotFile(Path path, long bytes) {
             for (long left = bytes; left > 0; ) {
                 int read = in.readNBytes(piece, 0, (int) Math.min(left, piece.length));
                 if (read == 0) {
-                    throw damaged(path, "it became shorter while it was read");
+                    throw damaged(path, "the file shrank while it was being read");
                 }
                 digest.update(piece, 0, read);
                 left -= read;
@@ -118,13 +118,14 @@ record SnapshotFile(Path path, long bytes) {
                 path
                         + ": "
                         + problem
-                        + ". Save it again; --skip-hash-check takes one without a digest");
+                        + ". Save the snapshot again; restore accepts a file without a digest"
+                        + " with --skip-hash-check");
     }
 
     /**
-     * Hands over the content.
+     * Passes the content to the sink.
      *
-     * @throws OfflineException when it is damaged, or an export instead of a snapshot
+     * @throws OfflineException if the file is corrupt or is an export instead of a snapshot
      */
     void read(ContentSink sink) throws IOException {
         try (InputStream file = new FileInputStream(path.toFile());
@@ -133,7 +134,7 @@ record SnapshotFile(Path path, long bytes) {
         }
     }
 
-    /** The first bytes of a stream. */
+    /** Limits a stream to a given number of bytes. */
     private static final class Limited extends InputStream {
         private final InputStream in;
         private long left;

@@ -26,16 +26,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Builds the data dir of one member of a new cluster. */
+/**
+ * Implements {@code snapshot restore}, which builds the data directory of one member of a new
+ * cluster.
+ */
 @Command(
         name = "restore",
         description = {
-            "Builds the data dir of one member of a new cluster that begins with the keys, leases,"
-                    + " users, roles and alarms of a snapshot. It appears when it is complete and"
-                    + " read back; an interrupted restore leaves none.",
-            "Run it once for each member, with the same FILE, margins, --initial-cluster and"
-                    + " --initial-cluster-token, then start all of them with the flags used here."
-                    + " The members of the old cluster must not run any more."
+            "Builds the data directory for one member of a new cluster with the keys,"
+                    + " leases, users, roles and alarms of a snapshot. The directory appears only"
+                    + " after it has been verified, so an interrupted restore leaves none.",
+            "Stop all members of the old cluster first. Run this command once for each"
+                    + " new member, with the same FILE, margins, --initial-cluster and"
+                    + " --initial-cluster-token. Then start each member with the --name and cluster"
+                    + " flags that you gave here."
         },
         footer = {
             "Example: pd-node snapshot restore backup.db --name pd1 --data-dir"
@@ -43,17 +47,21 @@ import picocli.CommandLine.Parameters;
                     + " --advertise-peer-urls http://10.0.0.1:2380"
         })
 final class SnapshotRestoreCommand extends LongCommand {
-    @Parameters(paramLabel = "FILE", description = "What 'etcdctl snapshot save' has saved.")
+    @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
     private Path file;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             required = true,
-            description = "The data dir to make; it must not exist, or be empty.")
+            description = "Data directory to create. Must be absent or empty.")
     private Path directory;
 
-    @Option(names = "--name", paramLabel = "NAME", required = true, description = "The member's.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            required = true,
+            description = "Name of this member.")
     private String name;
 
     @Option(
@@ -67,22 +75,22 @@ final class SnapshotRestoreCommand extends LongCommand {
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
             description =
-                    "Tells clusters with equal URLs apart: choose one that the old cluster did not"
-                            + " have.")
+                    "Token that distinguishes clusters with the same URLs. Use a"
+                            + " different token than the old cluster.")
     private String token;
 
     @Option(
             names = {"--advertise-peer-urls", "--initial-advertise-peer-urls"},
             paramLabel = "URL,...",
             required = true,
-            description = "Peer URLs of this member, as --initial-cluster has them.")
+            description = "Peer URLs of this member, as listed in --initial-cluster.")
     private String peerUrls;
 
     @Option(
             names = "--storage",
             paramLabel = "BACKEND",
             defaultValue = "file",
-            description = "The storage of the new data dir: file or h2. Default: file.")
+            description = "Backend of the new data directory: file or h2. Default: file.")
     private String backend;
 
     @Mixin private BackendOptions options;
@@ -91,16 +99,17 @@ final class SnapshotRestoreCommand extends LongCommand {
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Raise the newest revision by so much, so that clients that saw later revisions"
-                            + " of the old cluster do not meet theirs again. Needs"
+                    "Add N to the latest revision, so that revisions that clients saw in"
+                            + " the old cluster after the snapshot are not reused. Requires"
                             + " --mark-compacted.")
     private Long bump;
 
     @Option(
             names = "--mark-compacted",
             description =
-                    "Compact everything up to the raised revision, so that watches end instead of"
-                            + " missing changes. Needs --bump-revision.")
+                    "Mark all history up to the bumped revision as compacted, so that"
+                            + " old watches fail instead of missing changes. Requires"
+                            + " --bump-revision.")
     private boolean markCompacted;
 
     @Option(
@@ -121,13 +130,14 @@ final class SnapshotRestoreCommand extends LongCommand {
 
     @Option(
             names = "--skip-hash-check",
-            description = "Take a file whose digest is wrong or missing.")
+            description = "Accept a file whose digest is wrong or missing.")
     private boolean skipHashCheck;
 
     @Override
     public Integer call() throws IOException {
         if (markCompacted != (bump != null) || (bump != null && bump < 1)) {
-            throw refused("--bump-revision N, N from 1, and --mark-compacted need each other");
+            throw refused(
+                    "--bump-revision N (at least 1) and --mark-compacted must be used together");
         }
         requireRange("--id-margin", idMargin, RestoreMargins.IDS_MAX);
         requireRange("--timestamp-margin", timestampMarginSeconds, RestoreMargins.SECONDS_MAX);
@@ -175,7 +185,10 @@ final class SnapshotRestoreCommand extends LongCommand {
         }
     }
 
-    /** The flags mean what they mean at the start of a node, and are checked as there. */
+    /**
+     * Builds the new Raft group. The cluster flags are validated by the same loader as at node
+     * start.
+     */
     private FoundedGroup group() {
         List<String> flags = new ArrayList<>();
         flags.add("--name=" + name);

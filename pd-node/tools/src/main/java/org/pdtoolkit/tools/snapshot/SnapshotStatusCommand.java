@@ -16,15 +16,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows what a snapshot holds; JSON has the names of {@code etcdutl snapshot status}. */
+/**
+ * Implements {@code snapshot status}. The JSON field names match {@code etcdutl snapshot status}.
+ */
 @Command(
         name = "status",
         description =
-                "Checks a snapshot from its first to its last byte, and shows its hash, its newest"
-                        + " revision, the number of its keys and its size.",
+                "Verifies a whole snapshot and shows its hash, latest revision, number"
+                        + " of keys and size.",
         footer = "Example: pd-node snapshot status backup.db --format json")
 final class SnapshotStatusCommand extends DirectoryCommand {
-    @Parameters(paramLabel = "FILE", description = "What 'etcdctl snapshot save' has saved.")
+    @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
     private Path file;
 
     @Mixin private FormatOption format;

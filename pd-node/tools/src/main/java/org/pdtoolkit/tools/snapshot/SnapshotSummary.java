@@ -14,23 +14,26 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
-/** What a snapshot amounts to. Holds its keys in memory. Thread: one. */
+/**
+ * Computes the hash, revision and key count of a snapshot. Keeps all keys in memory. Not
+ * thread-safe.
+ */
 final class SnapshotSummary implements ContentSink {
     private final StateChecksum checksum = new StateChecksum();
     private final Set<Bytes> keys = new HashSet<>();
     private long revision = StoredHistory.FIRST_REVISION;
 
-    /** CRC-32C of all pairs, as a member answers the Hash call. */
+    /** Returns the CRC-32C of all pairs, which equals a member's response to the Hash RPC. */
     int hash() {
         return checksum.value();
     }
 
-    /** The newest. */
+    /** Returns the latest revision. */
     long revision() {
         return revision;
     }
 
-    /** Keys that exist at that revision. */
+    /** Returns the number of keys that exist at the latest revision. */
     int keys() {
         return keys.size();
     }
@@ -40,24 +43,24 @@ final class SnapshotSummary implements ContentSink {
         SnapshotSummary.requireSnapshot(head);
     }
 
-    /** An export looks the same but for the log. */
+    /** Throws if the stream is an export, which differs from a snapshot in having log metadata. */
     static void requireSnapshot(LogHead head) {
         if (head.metadata().isPresent()) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    "this is the export of one member, not a snapshot: take it with 'pd-node"
+                    "this is the export of one member, not a snapshot; use 'pd-node"
                             + " storage import'");
         }
     }
 
     @Override
     public void entry(LogRecord entry) {
-        // A log without a head has no entries: the decoder refuses them.
+        // The decoder rejects entries in a stream without log metadata.
     }
 
     @Override
     public void state(AppliedState applied) {
-        // of the cluster it was saved from
+        // The applied state belongs to the old cluster.
     }
 
     @Override
@@ -76,21 +79,21 @@ final class SnapshotSummary implements ContentSink {
 
     @Override
     public void snapshot(long index, long term) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no Raft snapshot.
     }
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no Raft snapshot.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // A snapshot holds none.
+        // A cluster snapshot contains no regions.
     }
 
     @Override
     public void end() {
-        // Everything is known.
+        // The summary is already complete.
     }
 }

@@ -16,13 +16,12 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * Fills a new storage so that it holds what it is handed, in bounded memory of its own.
+ * Writes the content that it receives into a new storage, using bounded memory.
  *
- * <p>The calls: {@code initialize} with the metadata; {@code reset} to the base, if there is one;
- * {@code append} of a chunk of entries at a time, each with the final hard state; {@code commit} of
- * a batch of pairs at a time, the last with the applied state; the snapshot; regions, a chunk at a
- * time; {@code sync}. Until the last batch the applied index is 0, so that a half-filled storage
- * says that it holds nothing.
+ * <p>The storage sees these calls in order: {@code initialize} with the metadata; {@code reset} to
+ * the log's base, if any; {@code append} for each chunk of entries, always with the final hard
+ * state; {@code commit} for each batch of pairs; the snapshot and the regions; {@code sync}. Only
+ * the last batch carries the applied state, so a partly filled storage reports applied index 0.
  */
 final class ContentBuilder implements ContentSink {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -39,7 +38,9 @@ final class ContentBuilder implements ContentSink {
     private SnapshotStore.Writer snapshot;
 
     /**
-     * @param storage new, and closed by the caller
+     * Creates a builder.
+     *
+     * @param storage an empty storage, which the caller must close
      */
     ContentBuilder(Storage storage) {
         this.storage = storage;

@@ -21,9 +21,9 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Reads the stream of {@link ContentFormat} and refuses everything that {@link ContentEncoder} did
- * not write so: cut short, changed, out of order, or going on behind its end. Holds one block in
- * memory.
+ * Decodes a stream in {@link ContentFormat}, as written by {@link ContentEncoder}. Rejects a stream
+ * that is truncated, modified, out of order or followed by extra bytes. Keeps one block in memory
+ * at a time.
  */
 public final class ContentDecoder {
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
@@ -32,7 +32,7 @@ public final class ContentDecoder {
     private final InputStream in;
     private final ContentSink sink;
 
-    /** Zeros that may follow the end. */
+    /** The maximum number of zero bytes allowed after the end block. */
     private final int padding;
 
     private final MessageDigest digest = ContentFormat.sha256();
@@ -52,23 +52,25 @@ public final class ContentDecoder {
         this.sink = sink;
     }
 
-    /** A block whose checksum is right. */
+    /** A block whose checksum has been verified. */
     private record Block(int type, long offset, ByteBuffer payload) {}
 
     /**
-     * Hands the whole content to {@code sink}; {@link ContentSink#end} only when the digest is
-     * right.
+     * Passes the content to {@code sink}. Calls {@link ContentSink#end} only if the digest matches.
      *
-     * @param name of the stream, for messages
-     * @return the digest, in hex
-     * @throws OfflineException when the stream is damaged, of a version this does not read, or a
+     * @param name the stream's name in error messages
+     * @return the digest in hex
+     * @throws OfflineException if the stream is corrupt, has an unsupported version, or is a
      *     snapshot
      */
     static String decode(String name, InputStream in, ContentSink sink) throws IOException {
         return new ContentDecoder(name, in, sink, 0).decode();
     }
 
-    /** The same for a snapshot, {@link SnapshotFormat}, without the digest at its end. */
+    /**
+     * Like {@link #decode}, but for a snapshot in {@link SnapshotFormat}. The stream must not
+     * include the snapshot's trailing digest.
+     */
     public static String decodeSnapshot(String name, InputStream in, ContentSink sink)
             throws IOException {
         return new ContentDecoder(name, in, sink, SnapshotFormat.UNIT_BYTES - 1).decode();
@@ -81,7 +83,10 @@ public final class ContentDecoder {
             byte[] sum = digestSoFar();
             Block block = block();
             if (!follows(before, block.type())) {
-                throw damaged(block.offset(), "a block of type " + block.type(), "another one");
+                throw damaged(
+                        block.offset(),
+                        "a block of type " + block.type(),
+                        "a different block type");
             }
             before = block.type();
             if (block.type() == ContentFormat.END) {
@@ -90,11 +95,11 @@ public final class ContentDecoder {
             try {
                 take(block);
                 if (block.payload().hasRemaining()) {
-                    throw new IllegalArgumentException("bytes behind its records");
+                    throw new IllegalArgumentException("extra bytes after the last record");
                 }
             } catch (BufferUnderflowException | IllegalArgumentException e) {
                 boolean half = e instanceof BufferUnderflowException;
-                String what = half ? "half a record" : e.getMessage();
+                String what = half ? "a truncated record" : e.getMessage();
                 throw damaged(block.offset(), what, "records of type " + block.type());
             }
         }
@@ -104,7 +109,7 @@ public final class ContentDecoder {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+            throw new IllegalStateException("cannot clone the SHA-256 digest", e);
         }
     }
 
@@ -114,8 +119,8 @@ public final class ContentDecoder {
             throw new OfflineException(
                     ExitCode.DAMAGED,
                     name
-                            + ": not an export: it does not begin with \"PDEXPORT\". Give the file"
-                            + " or the stream that 'pd-node storage export' wrote");
+                            + ": not an export: it does not begin with \"PDEXPORT\". Use the"
+                            + " output of 'pd-node storage export'");
         }
         byte[] number = in.readNBytes(Integer.BYTES);
         digest.update(magic);
@@ -129,11 +134,11 @@ public final class ContentDecoder {
             throw new OfflineException(
                     ExitCode.DAMAGED,
                     name
-                            + ": an export of version "
+                            + ": unsupported export version "
                             + Integer.toUnsignedString(version)
-                            + ", this program reads up to version "
+                            + "; this pd-node reads up to version "
                             + ContentFormat.VERSION_WITH_REGIONS
-                            + ". Use the program that wrote it, or a newer one");
+                            + ". Use the release that wrote the export, or a newer one");
         }
     }
 
@@ -144,7 +149,10 @@ public final class ContentDecoder {
         int type = Byte.toUnsignedInt(fields.get());
         int length = fields.getInt();
         if (length < 0) {
-            throw damaged(at, "a block of length " + Integer.toUnsignedString(length), "a length");
+            throw damaged(
+                    at,
+                    "a block of length " + Integer.toUnsignedString(length),
+                    "a length below 2 GiB");
         }
         byte[] payload = read(length);
         int stored = ByteBuffer.wrap(read(Integer.BYTES)).getInt();
@@ -160,7 +168,10 @@ public final class ContentDecoder {
         return new Block(type, at, ByteBuffer.wrap(payload));
     }
 
-    /** A damaged length reserves no memory: what is not there is not read. */
+    /**
+     * Reads exactly {@code length} bytes. Memory grows only with the bytes actually read, so a
+     * corrupt length cannot exhaust the heap.
+     */
     private byte[] read(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         offset += bytes.length;
@@ -232,7 +243,7 @@ public final class ContentDecoder {
                         version == ContentFormat.VERSION_WITH_REGIONS);
         boolean empty = hard.equals(HardState.EMPTY) && head.baseIndex() == 0;
         if (head.baseIndex() < 0 || !initialised && !(empty && head.baseTerm() == 0)) {
-            throw new IllegalArgumentException("the head of no log: " + head);
+            throw new IllegalArgumentException("an invalid log header: " + head);
         }
         nextIndex = head.baseIndex() + 1;
         return head;
@@ -243,8 +254,7 @@ public final class ContentDecoder {
         long term = payload.getLong();
         int kind = Byte.toUnsignedInt(payload.get());
         if (index != nextIndex || !initialised) {
-            throw new IllegalArgumentException(
-                    "entry " + index + " where " + nextIndex + " is due");
+            throw new IllegalArgumentException("entry " + index + " instead of entry " + nextIndex);
         }
         nextIndex++;
         return new LogRecord(term, index, kind, bytes(payload));
@@ -317,10 +327,10 @@ public final class ContentDecoder {
             throw new OfflineException(
                     ExitCode.USAGE,
                     name
-                            + ": a snapshot of the cluster, not the export of one member: make the"
-                            + " members of a new cluster of it with 'pd-node snapshot restore'");
+                            + ": this is a cluster snapshot, not the export of one member."
+                            + " Restore it with 'pd-node snapshot restore'");
         }
-        throw damaged(offset, "more bytes", "the end");
+        throw damaged(offset, "extra bytes", "the end of the stream");
     }
 
     private boolean isEndOfSnapshot(byte[] rest) {
@@ -330,7 +340,7 @@ public final class ContentDecoder {
     }
 
     private OfflineException cutShort() {
-        return damaged(offset, "the end of the stream", "more of the export");
+        return damaged(offset, "the end of the stream", "more data");
     }
 
     private OfflineException damaged(long at, String found, String expected) {
@@ -343,6 +353,6 @@ public final class ContentDecoder {
                         + found
                         + ", expected "
                         + expected
-                        + ". Nothing was made of it: copy or save it again");
+                        + ". No data directory was created; copy or save the file again");
     }
 }

@@ -12,7 +12,7 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Reads everything that a storage holds, in bounded memory. */
+/** Streams the entire content of a storage to a {@link ContentSink}, using bounded memory. */
 final class ContentSource {
     private static final int ENTRIES_MAX = 1 << 10;
     private static final int PIECE_BYTES = 64 << 10;
@@ -20,9 +20,10 @@ final class ContentSource {
     private ContentSource() {}
 
     /**
-     * Thread: the owner of {@code storage}. Errors: CORRUPT, FAILED.
+     * Reads the storage. Must run on the thread that owns {@code storage}. Throws a storage
+     * exception if data is corrupt or a read fails; only damaged region records are skipped.
      *
-     * @return what was damaged among the regions, and is gone; they alone may lack something
+     * @return a description of the skipped region records, if any
      */
     static Optional<String> read(Storage storage, ContentSink sink) throws IOException {
         SortedRegions regions = new SortedRegions(storage.regions());
@@ -51,7 +52,7 @@ final class ContentSource {
         long end = log.lastIndex() + 1;
         long next = base + 1;
         while (next < end) {
-            // Entries without data do not count as bytes.
+            // Limit the count as well, because empty entries do not count toward the byte limit.
             for (LogRecord entry : log.read(next, Math.min(end, next + ENTRIES_MAX), PIECE_BYTES)) {
                 sink.entry(entry);
                 next++;

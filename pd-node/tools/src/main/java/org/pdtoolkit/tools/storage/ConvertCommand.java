@@ -12,26 +12,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Copies a data dir into one of another backend. */
+/** Implements {@code storage convert}, which copies a data directory to another backend. */
 @Command(
         name = "convert",
         description =
-                "Copies a data dir into a new one of another backend, or of the same, and compares"
-                        + " both. The original stays as it is.",
+                "Copies a data directory into a new one with the same or another"
+                        + " backend, and verifies the copy. The original is not changed.",
         footer = {
             "Example: pd-node storage convert /var/lib/pd-node/pd1 --to h2"
                     + " --output /var/lib/pd-node/pd1.h2"
         })
 final class ConvertCommand extends LongCommand {
-    @Parameters(paramLabel = "DIR", description = "The data dir of a stopped node.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Option(
             names = "--from",
             paramLabel = "BACKEND",
             description =
-                    "The storage of DIR: file or h2. Need not be given; if it is, it must be"
-                            + " right.")
+                    "Expected backend of DIR: file or h2. Optional; the command fails if"
+                            + " DIR uses a different backend.")
     private String from;
 
     @Mixin private NewStorageOptions made;
@@ -40,19 +40,19 @@ final class ConvertCommand extends LongCommand {
             names = {"-o", "--output"},
             paramLabel = "NEWDIR",
             required = true,
-            description = "The data dir to make; it must not exist, or be empty.")
+            description = "Data directory to create. Must be absent or empty.")
     private Path output;
 
     @Override
     public Integer call() throws IOException {
         String backend = SourceDirectory.backendOf(directory);
         if (from != null && !from.equals(backend)) {
-            throw refused(directory + ": its storage is '" + backend + "', not '" + from + "'");
+            throw refused(directory + ": its backend is '" + backend + "', not '" + from + "'");
         }
         if (output.toAbsolutePath()
                 .normalize()
                 .startsWith(directory.toAbsolutePath().normalize())) {
-            throw refused("the new data dir would lie inside of " + directory);
+            throw refused("the new data directory must not be inside " + directory);
         }
         Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.open(directory);
@@ -67,7 +67,8 @@ final class ConvertCommand extends LongCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Without the marker, a force-new-cluster left in the configuration would act again.
+            // Copy the marker; otherwise a force-new-cluster left in the configuration would take
+            // effect again.
             Path marker = directory.resolve(ForcedCluster.MARKER);
             if (Files.exists(marker)) {
                 DurableFiles.replace(

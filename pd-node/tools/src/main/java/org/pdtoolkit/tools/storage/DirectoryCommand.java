@@ -6,19 +6,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** What the commands have in common. */
+/** The base class of the {@code storage} and {@code snapshot} subcommands. */
 public abstract class DirectoryCommand implements Callable<Integer> {
-    /** What everybody must know who has two copies of a member. */
+    /** The instructions printed after a member's data has been copied. */
     static final String NEXT_STEP =
-            "next: pd-node --data-dir %1$s --storage %2$s, with the member's other flags."
-                    + " Keep the original until it runs, and never start both.";
+            "next: start pd-node --data-dir %1$s --storage %2$s with the member's other"
+                    + " flags. Keep the original until the copy runs, and never start both.";
 
     @ParentCommand private ToolCommand parent;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Print this text and exit.")
+            description = "Print this help and exit.")
     private boolean help;
 
     @CommandLine.Spec private CommandLine.Model.CommandSpec spec;

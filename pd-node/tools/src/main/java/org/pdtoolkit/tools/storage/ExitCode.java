@@ -1,12 +1,17 @@
 package org.pdtoolkit.tools.storage;
 
-/** How {@code pd-node storage} ends; the numbers are for scripts and never change. */
+/** The exit codes of the offline tools. Scripts depend on the numbers, so they must not change. */
 public enum ExitCode {
-    OK(0, "Done; for verify: no damage."),
-    FAILED(1, "Failed: a disk or a stream could not be read or written, or there is no room."),
-    USAGE(2, "Wrong arguments, no storage where one should be, or something where nothing should."),
-    DAMAGED(3, "The storage or the export is damaged; the message says where and what to do."),
-    IN_USE(4, "A running node, or another command, holds the directory.");
+    OK(0, "Success. For verify, no damage was found."),
+    FAILED(1, "An I/O error occurred, or the disk is full."),
+    USAGE(
+            2,
+            "Invalid arguments, the source is not a data directory, or the target already exists."),
+    DAMAGED(
+            3,
+            "The data directory or input file is damaged. The message gives the"
+                    + " location and the next step."),
+    IN_USE(4, "A running node or another command has locked the directory.");
 
     private final int number;
     private final String meaning;

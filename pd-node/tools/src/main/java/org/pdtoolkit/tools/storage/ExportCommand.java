@@ -10,12 +10,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the content as one stream that every backend can take. */
+/**
+ * Implements {@code storage export}, which writes a data directory as a backend-independent stream.
+ */
 @Command(
         name = "export",
         description =
-                "Writes everything in a data dir as one checksummed stream that does not depend on"
-                        + " the backend. It holds all keys and values: keep it safe.",
+                "Exports a data directory as one checksummed, backend-independent"
+                        + " stream. The export contains all keys and values, so protect it"
+                        + " accordingly.",
         footer = {
             "Examples:",
             "  pd-node storage export /var/lib/pd-node/pd1 --output pd1.export",
@@ -24,7 +27,7 @@ import picocli.CommandLine.Parameters;
 final class ExportCommand extends LongCommand {
     private static final String STANDARD_OUTPUT = "-";
 
-    @Parameters(paramLabel = "DIR", description = "The data dir of a stopped node.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Option(
@@ -32,8 +35,8 @@ final class ExportCommand extends LongCommand {
             paramLabel = "FILE",
             required = true,
             description =
-                    "The file to write, which appears or is replaced when it is complete, or - for"
-                            + " standard output.")
+                    "Output file, or - for standard output. The file is created or"
+                            + " replaced only when the export is complete.")
     private String output;
 
     @Override
@@ -63,7 +66,8 @@ final class ExportCommand extends LongCommand {
         Path parent = file.getParent();
         Path real = parent.toFile().exists() ? parent.toRealPath() : parent;
         if (real.startsWith(directory.toRealPath())) {
-            throw refused("the output would lie inside of " + directory + "; write it elsewhere");
+            throw refused(
+                    "the output file must not be inside " + directory + "; choose another path");
         }
     }
 
@@ -72,7 +76,10 @@ final class ExportCommand extends LongCommand {
                 directory + ": exported: " + progress.counts() + ", digest " + encoder.sha256());
     }
 
-    /** A print stream swallows its failures; nobody would see that the reader has gone. */
+    /**
+     * Turns the write errors that {@code PrintStream} swallows into exceptions, so that a closed
+     * pipe fails the export.
+     */
     private static final class Checked extends OutputStream {
         private final PrintStream out;
 
@@ -99,8 +106,7 @@ final class ExportCommand extends LongCommand {
         private void check() throws IOException {
             if (out.checkError()) {
                 throw new IOException(
-                        "standard output cannot be written: its reader has gone, or there is no"
-                                + " room");
+                        "cannot write to standard output: the pipe is closed or the disk is full");
             }
         }
     }

@@ -11,8 +11,9 @@ import java.nio.file.StandardOpenOption;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * A file that gets its name, or new content under its old name, when it is complete and forced. A
- * device or a pipe is written to as it is. Readable by its owner only: it holds everything.
+ * An output file that is written under a temporary name, synced, and then renamed atomically. A
+ * device or pipe is written directly. Only the owner can read the file, because it contains all
+ * data.
  */
 final class ExportFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -30,12 +31,14 @@ final class ExportFile implements AutoCloseable {
     }
 
     /**
-     * @throws OfflineException when there is a directory of that name
+     * Opens the output.
+     *
+     * @throws OfflineException if the path is a directory
      */
     static ExportFile create(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new OfflineException(
-                    ExitCode.USAGE, file + ": a directory; name the file to write");
+                    ExitCode.USAGE, file + ": is a directory; give the name of the output file");
         }
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             return new ExportFile(file, null, FileChannel.open(file, StandardOpenOption.WRITE));
@@ -52,7 +55,7 @@ final class ExportFile implements AutoCloseable {
         return stream;
     }
 
-    /** Makes it durable and visible. */
+    /** Syncs the file and renames it to its final name. */
     void publish() throws IOException {
         stream.flush();
         if (made != null) {
@@ -63,7 +66,7 @@ final class ExportFile implements AutoCloseable {
         }
     }
 
-    /** Without {@link #publish}, deletes what was written. */
+    /** Closes the file, and deletes it unless {@link #publish} was called. */
     @Override
     public void close() throws IOException {
         channel.close();

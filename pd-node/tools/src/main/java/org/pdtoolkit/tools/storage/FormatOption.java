@@ -2,9 +2,9 @@ package org.pdtoolkit.tools.storage;
 
 import picocli.CommandLine.Option;
 
-/** How a command prints what it has found. */
+/** The {@code --format} flag, which selects a command's output format. */
 public final class FormatOption {
-    /** The spellings of {@code --format}. */
+    /** The values of {@code --format}. */
     enum Format {
         text,
         json
@@ -14,7 +14,7 @@ public final class FormatOption {
             names = "--format",
             paramLabel = "FORMAT",
             defaultValue = "text",
-            description = "text for people or json for scripts. Default: text.")
+            description = "Output format: text or json. Default: text.")
     private Format format;
 
     public boolean json() {

@@ -12,12 +12,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Builds a data dir from an export. */
+/** Implements {@code storage import}, which builds a data directory from an export. */
 @Command(
         name = "import",
         description =
-                "Builds a new data dir from an export. It appears when it is complete, checked"
-                        + " against the digest and read back; an interrupted import leaves none.",
+                "Builds a new data directory from an export. The directory appears only"
+                        + " after its content has been verified against the digest and read back,"
+                        + " so an interrupted import leaves none.",
         footer = {
             "Example: pd-node storage import pd1.export --data-dir /var/lib/pd-node/new"
                     + " --to file"
@@ -28,14 +29,14 @@ final class ImportCommand extends LongCommand {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "What export has written, or - for standard input.")
+            description = "File written by 'pd-node storage export', or - for standard input.")
     private String file;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             required = true,
-            description = "The data dir to make; it must not exist, or be empty.")
+            description = "Data directory to create. Must be absent or empty.")
     private Path directory;
 
     @Mixin private NewStorageOptions made;
@@ -47,9 +48,9 @@ final class ImportCommand extends LongCommand {
         }
         Path path = Path.of(file);
         if (!Files.exists(path) || Files.isDirectory(path)) {
-            throw refused(file + ": there is no such file");
+            throw refused(file + ": no such file");
         }
-        // Unlike the stream of java.nio.file.Files, this one can also read from a pipe.
+        // Unlike Files.newInputStream, FileInputStream can also read from a pipe.
         try (InputStream in = new FileInputStream(path.toFile())) {
             return build(file, in);
         }

@@ -6,15 +6,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows whose data dir it is and how far its parts are. */
+/**
+ * Implements {@code storage inspect}, which shows a data directory's identity, Raft state and
+ * sizes.
+ */
 @Command(
         name = "inspect",
         description =
-                "Shows what a data dir holds: backend, identity, hard state, log, applied state,"
-                        + " members, sizes, regions, snapshot.",
+                "Shows the backend, identity, hard state, log, applied state, members,"
+                        + " sizes, regions and snapshot of a data directory.",
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1 --format json")
 final class InspectCommand extends DirectoryCommand {
-    @Parameters(paramLabel = "DIR", description = "The data dir of a stopped node.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Mixin private FormatOption format;

@@ -25,11 +25,10 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * What {@code inspect} shows.
+ * The facts that {@code inspect} collects from a data directory.
  *
- * @param name the member's own, empty if it has not published one
- * @param members as of the applied state, with what part each has
- * @param notes what could not be understood, and why
+ * @param name the member's name, or an empty string if it has not published one
+ * @param members the members and their roles as of the applied index
  */
 record Inspection(
         SourceDirectory source,
@@ -41,7 +40,10 @@ record Inspection(
         Bytes bytes,
         Content content) {
 
-    /** The log's bounds; the terms are those of the first and the last entry, 0 without one. */
+    /**
+     * The hard state and the bounds of the log. The first and last term are 0 if the log has no
+     * entries.
+     */
     record Log(
             HardState hard,
             long baseIndex,
@@ -70,19 +72,22 @@ record Inspection(
     }
 
     /**
-     * A member and its part in the Raft group.
+     * A member and its role in the Raft group.
      *
-     * @param role voter, learner, or outgoing for one that is about to leave
+     * @param role {@code voter}, {@code learner}, {@code outgoing} for a voter that is being
+     *     removed, or {@code none}
      */
     record Part(Member member, String role) {}
 
-    /** Sizes on disk: of the state's live pairs, of all its bytes, and of the whole directory. */
+    /** Sizes on disk: the live pairs of the state, the whole state, and the whole directory. */
     record Bytes(long stateLive, long stateTotal, long directory) {}
 
-    /** Number of regions and bytes of their metadata. */
+    /** The number of regions and the size of their metadata. */
     record Regions(long count, long bytes) {}
 
-    /** The pairs by space, the regions, the latest snapshot, and what could not be understood. */
+    /**
+     * Statistics of the pairs by space, the regions, the latest snapshot, and any decoding errors.
+     */
     record Content(
             Map<Space, Tally> spaces,
             Regions regions,
@@ -143,7 +148,10 @@ record Inspection(
         }
     }
 
-    /** A member of the group that has no record yet is shown by its id alone. */
+    /**
+     * Lists the members with their roles. A member that is in the Raft configuration but has no
+     * record yet has only an id.
+     */
     private static List<Part> parts(List<Member> members, ConfState group) {
         List<Part> parts = new ArrayList<>();
         for (Member member : members) {

@@ -13,7 +13,7 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.tools.storage.Inspection.Part;
 import org.pdtoolkit.units.ByteSize;
 
-/** An {@link Inspection} as a table for people and as JSON for scripts. */
+/** Formats an {@link Inspection} as a text table or as JSON. */
 final class InspectionText {
     private static final int LABEL_WIDTH = 16;
 
@@ -36,7 +36,7 @@ final class InspectionText {
             String name = seen.name().isEmpty() ? "" : ", name " + seen.name();
             row(text, "member", id(seen.identity().get().memberId()) + name);
         } else {
-            row(text, "member", "none: the storage is new");
+            row(text, "member", "none: the storage is not initialized");
         }
         logRows(text);
         row(text, "applied", "index %d, term %d", seen.applied().index(), seen.applied().term());
@@ -57,7 +57,7 @@ final class InspectionText {
         row(
                 text,
                 "size on disk",
-                "%s; state %s, of which live %s",
+                "%s total; state %s (%s live)",
                 ByteSize.formatRounded(seen.bytes().directory()),
                 ByteSize.formatRounded(seen.bytes().stateTotal()),
                 ByteSize.formatRounded(seen.bytes().stateLive()));
@@ -68,7 +68,7 @@ final class InspectionText {
                 "%,d, metadata %s",
                 regions.count(),
                 ByteSize.formatRounded(regions.bytes()));
-        seen.content().notes().forEach(note -> row(text, "not understood", note));
+        seen.content().notes().forEach(note -> row(text, "decode error", note));
         spaces(text);
         members(text);
         return text.toString();
@@ -111,7 +111,7 @@ final class InspectionText {
         for (Map.Entry<Space, Tally> entry : seen.content().spaces().entrySet()) {
             Tally tally = entry.getValue();
             if (entry.getKey() == Space.REGIONS && tally.pairs() == 0) {
-                continue; // region metadata has a home of its own, shown above
+                continue; // region metadata is stored separately and shown above
             }
             text.append(
                     String.format(
@@ -151,7 +151,7 @@ final class InspectionText {
         text.append(System.lineSeparator());
     }
 
-    /** As PD's tools show it, and as etcd's do. */
+    /** Formats an id in decimal, as PD's tools do, and in hex, as etcd's do. */
     private static String id(long id) {
         return Long.toUnsignedString(id) + " (" + Long.toHexString(id) + ")";
     }
@@ -260,7 +260,10 @@ final class InspectionText {
         list(json, "not_understood", seen.content().notes());
     }
 
-    /** In decimal, as in PD's JSON, and in hex for tools that keep no 64 bits. */
+    /**
+     * Writes an id in decimal, as in PD's JSON, and also in hex for parsers without 64-bit
+     * integers.
+     */
     private static void id(JsonGenerator json, String name, long id) throws IOException {
         json.writeFieldName(name);
         json.writeNumber(new BigInteger(Long.toUnsignedString(id)));

@@ -3,19 +3,18 @@ package org.pdtoolkit.tools.storage;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** A command that may take long. */
+/** A subcommand that can run for a long time and therefore reports progress. */
 public abstract class LongCommand extends DirectoryCommand {
     @Option(
             names = "--progress",
-            description =
-                    "Tell once a second how far it is, also where standard error is no terminal.")
+            description = "Print progress every second, even if standard error is not a terminal.")
     private boolean progress;
 
     public Progress progress() {
         return new Progress(streams().err(), name(), progress);
     }
 
-    /** Says what reading has dropped of the regions. */
+    /** Prints a note about damaged region records that were skipped, if any. */
     void tell(Optional<String> damage) {
         damage.ifPresent(text -> streams().err().println("note: " + text));
     }

@@ -23,7 +23,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * A data dir that appears in one step, when it is complete and checked.
+ * Builds a data directory in a staging directory, verifies it, and renames it atomically.
  *
  * <pre>
  * DIR.importing/
@@ -31,7 +31,8 @@ import org.pdtoolkit.storage.support.DurableFiles;
  *   data/          the storage; renamed to DIR at the end
  * </pre>
  *
- * What a killed command left is deleted by the next one for the same directory. Thread: one.
+ * The next command for the same directory deletes the leftovers of a killed command. Not
+ * thread-safe.
  */
 public final class NewDirectory implements AutoCloseable {
     private static final String MARK = "IMPORTING";
@@ -49,21 +50,27 @@ public final class NewDirectory implements AutoCloseable {
         this.choice = choice;
     }
 
-    /** Fills a storage. */
+    /** Supplies the content of the new directory. */
     public interface Filler {
-        /** Returns the digest of what it filled in. */
+        /** Writes the content to {@code target} and returns its digest. */
         String fill(ContentSink target) throws IOException;
     }
 
     /**
-     * @throws OfflineException when there is something already, or another import is under way
+     * Creates and locks the staging directory.
+     *
+     * @throws OfflineException if the backend is unknown, the target is not empty, or another
+     *     import is running
      */
     public static NewDirectory begin(Path path, StorageChoice choice) throws IOException {
         Set<String> found = StorageChoice.available().keySet();
         if (!found.contains(choice.backend())) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    "there is no storage '" + choice.backend() + "'; there is " + found);
+                    "unknown storage backend '"
+                            + choice.backend()
+                            + "'; available backends: "
+                            + found);
         }
         Path target = requireNew(path);
         Path workshop = target.resolveSibling(target.getFileName() + ".importing");
@@ -80,7 +87,7 @@ public final class NewDirectory implements AutoCloseable {
             if (lock == null) {
                 throw new OfflineException(
                         ExitCode.IN_USE,
-                        workshop + ": another import into " + target + " is under way");
+                        workshop + ": another import into " + target + " is in progress");
             }
             delete(workshop.resolve(DATA));
             return new NewDirectory(target, workshop, mark, choice);
@@ -106,7 +113,10 @@ public final class NewDirectory implements AutoCloseable {
         return target;
     }
 
-    /** Only what an earlier import left may be deleted. */
+    /**
+     * Throws unless the staging directory is absent or holds only an earlier import's files,
+     * because it will be deleted.
+     */
     private static void requireOurs(Path workshop) throws IOException {
         if (!Files.exists(workshop, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -118,8 +128,8 @@ public final class NewDirectory implements AutoCloseable {
             throw new OfflineException(
                     ExitCode.USAGE,
                     workshop
-                            + ": needed as the place to build in, but it holds something else;"
-                            + " nothing was written. Move it away, or choose another directory");
+                            + ": this staging directory contains unrelated files; nothing was"
+                            + " written. Move it away, or choose another data directory");
         }
     }
 
@@ -130,10 +140,10 @@ public final class NewDirectory implements AutoCloseable {
     }
 
     /**
-     * Builds the storage, reads it back, and gives it its name.
+     * Builds the storage, verifies it by reading it back, and renames it to the target.
      *
      * @return the digest of the content
-     * @throws OfflineException when what is read back differs
+     * @throws OfflineException if the data read back differs from the data written
      */
     public String build(Filler filler) throws IOException {
         Path data = workshop.resolve(DATA);
@@ -158,11 +168,12 @@ public final class NewDirectory implements AutoCloseable {
             throw new OfflineException(
                     ExitCode.FAILED,
                     target
-                            + ": what was written reads back differently (digest "
+                            + ": the data read back differs from the data written (digest "
                             + readBack.sha256()
                             + " instead of "
                             + kept
-                            + "); nothing was published. Check the disk and its kernel messages");
+                            + "); the directory was not created. Check the disk and the kernel"
+                            + " log");
         }
         EtcdLayout.mark(data);
         DurableFiles.rename(data, target);
@@ -178,7 +189,7 @@ public final class NewDirectory implements AutoCloseable {
         }
     }
 
-    /** Removes the place to build in, with what is unfinished. */
+    /** Deletes the staging directory, including any unfinished storage. */
     @Override
     public void close() throws IOException {
         try (mark) {
@@ -186,7 +197,7 @@ public final class NewDirectory implements AutoCloseable {
         }
     }
 
-    /** Does not follow links. */
+    /** Deletes a directory tree without following symbolic links. */
     private static void delete(Path root) throws IOException {
         if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             return;

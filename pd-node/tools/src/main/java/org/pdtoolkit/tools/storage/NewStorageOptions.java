@@ -4,13 +4,13 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of a command that makes a data dir. */
+/** The backend options of a command that creates a data directory. */
 final class NewStorageOptions {
     @Option(
             names = "--to",
             paramLabel = "BACKEND",
             required = true,
-            description = "The storage of the new data dir: file or h2.")
+            description = "Backend of the new data directory: file or h2.")
     private String backend;
 
     @Mixin private BackendOptions options;

@@ -1,6 +1,9 @@
 package org.pdtoolkit.tools.storage;
 
-/** The command cannot do it; the message is for the operator: cause, expectation, next step. */
+/**
+ * Thrown when an offline command fails. The message is shown to the user, and gives the cause and
+ * the next step.
+ */
 public final class OfflineException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,7 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.units.ByteSize;
 
-/** Counts what passes, and says once a second how far it is. Thread: one. */
+/** Counts the content that it receives and prints progress once per second. Not thread-safe. */
 public final class Progress implements ContentSink {
     private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -30,7 +30,9 @@ public final class Progress implements ContentSink {
     private long bytes;
 
     /**
-     * @param wanted whether to show it where standard error is no terminal, too
+     * Creates a progress reporter.
+     *
+     * @param wanted whether to print progress even if standard error is not a terminal
      */
     Progress(PrintStream err, String verb, boolean wanted) {
         this.err = err;
@@ -38,7 +40,10 @@ public final class Progress implements ContentSink {
         this.shown = wanted || isTerminal();
     }
 
-    /** Java does not tell about standard error alone; where the kernel does not either, no. */
+    /**
+     * Returns whether standard error is a terminal. Java has no API for this, so the method reads
+     * /proc and returns false if that fails.
+     */
     private static boolean isTerminal() {
         try {
             String target = Files.readSymbolicLink(STANDARD_ERROR).toString();
@@ -48,7 +53,7 @@ public final class Progress implements ContentSink {
         }
     }
 
-    /** What has passed, in words. */
+    /** Returns a summary of the content received so far. */
     public String counts() {
         return String.format(
                 Locale.ROOT,
@@ -76,7 +81,7 @@ public final class Progress implements ContentSink {
 
     @Override
     public void log(LogHead head) {
-        // counted by its entries
+        // Only the entries are counted.
     }
 
     @Override
@@ -87,7 +92,7 @@ public final class Progress implements ContentSink {
 
     @Override
     public void state(AppliedState applied) {
-        // counted by its pairs
+        // Only the pairs are counted.
     }
 
     @Override
@@ -114,6 +119,6 @@ public final class Progress implements ContentSink {
 
     @Override
     public void end() {
-        // the caller tells the result
+        // The caller prints the result.
     }
 }

@@ -8,10 +8,11 @@ import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.storage.RegionStore;
 
 /**
- * The regions of a storage in the order of their ids. A store hands them out in none and reads none
- * by key, so it is loaded once for the ids, then once for each part that fits into memory.
+ * Reads the regions of a storage in id order. A {@link RegionStore} supports only unordered full
+ * scans, so this class scans once for the ids, and then once for each batch of values that fits in
+ * memory.
  *
- * <p>Thread: the owner of the storage.
+ * <p>Must run on the thread that owns the storage.
  */
 final class SortedRegions {
     private static final int HEAP_SHARE = 4;
@@ -20,7 +21,7 @@ final class SortedRegions {
     private final RegionStore store;
     private final long heapBytes;
 
-    /** Ascending, each with its sign bit flipped: unsigned order. */
+    /** The region ids in ascending unsigned order, stored with the sign bit flipped. */
     private long[] ids = new long[1 << 10];
 
     private int count;
@@ -32,7 +33,9 @@ final class SortedRegions {
     }
 
     /**
-     * @param heapBytes memory for values
+     * Scans the store for its region ids.
+     *
+     * @param heapBytes the memory budget for one batch of values
      */
     SortedRegions(RegionStore store, long heapBytes) {
         this.store = store;
@@ -53,12 +56,12 @@ final class SortedRegions {
         return count;
     }
 
-    /** Bytes of all values. */
+    /** Returns the total size of all values. */
     long bytes() {
         return bytes;
     }
 
-    /** What could not be read and is gone, for the user. */
+    /** Returns a description of the damaged records that were skipped, if any. */
     Optional<String> damage() {
         return damage;
     }

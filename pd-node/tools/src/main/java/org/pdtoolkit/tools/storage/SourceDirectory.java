@@ -10,19 +10,20 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
- * The data dir of a stopped node, opened. Opening locks it and may do what every start of a node
- * does: finish what a crash interrupted, bring an older disk format to the current one. Nothing
- * else is written.
+ * The opened data directory of a stopped node. Opening locks the directory and, like a node start,
+ * may run crash recovery and upgrade an older disk format. Nothing else is written.
  *
- * @param format empty when the directory is older than the {@code FORMAT} file
+ * @param format empty if the directory predates the {@code FORMAT} file
  */
 record SourceDirectory(Path path, String backend, Optional<StorageFormat> format, Storage storage)
         implements AutoCloseable {
-    /** The only backend that wrote directories without {@code FORMAT}. */
+    /** The only backend that created directories without a {@code FORMAT} file. */
     private static final String UNMARKED_BACKEND = "file";
 
     /**
-     * @throws OfflineException when there is no storage; nothing is created then
+     * Opens an existing data directory.
+     *
+     * @throws OfflineException if the path is not a data directory; nothing is created in that case
      */
     static SourceDirectory open(Path path) throws IOException {
         String backend = backendOf(path);
@@ -30,10 +31,12 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
         return new SourceDirectory(path, backend, StorageFormat.of(path), storage);
     }
 
-    /** Name of the backend that wrote the directory; locks and changes nothing. */
+    /**
+     * Returns the name of the backend that created the directory, without locking or changing it.
+     */
     static String backendOf(Path path) throws IOException {
         if (!Files.exists(path)) {
-            throw none(path, "there is no such directory");
+            throw none(path, "no such directory");
         }
         if (!Files.isDirectory(path)) {
             throw none(path, "not a directory");
@@ -45,13 +48,13 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
         if (Files.isDirectory(path.resolve("log")) && Files.isDirectory(path.resolve("state"))) {
             return UNMARKED_BACKEND;
         }
-        throw none(path, "it holds no storage");
+        throw none(path, "not a pd-node data directory");
     }
 
     private static OfflineException none(Path path, String problem) {
         return new OfflineException(
                 ExitCode.USAGE,
-                path + ": " + problem + ". Give the data dir of a node, as its --data-dir");
+                path + ": " + problem + ". Give the path that the node uses as --data-dir");
     }
 
     OptionalInt version() {

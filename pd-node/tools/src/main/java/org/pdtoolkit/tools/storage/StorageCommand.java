@@ -5,10 +5,12 @@ import java.io.PrintStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code pd-node storage}. */
+/** The {@code pd-node storage} command and its subcommands. */
 @Command(
         name = "pd-node storage",
-        description = "Looks into, checks, copies and converts the data dir of a stopped node.",
+        description =
+                "Inspects, verifies, exports, imports and converts the data directory of"
+                        + " a stopped node.",
         subcommands = {
             InspectCommand.class,
             VerifyCommand.class,
@@ -23,16 +25,16 @@ public final class StorageCommand extends ToolCommand {
     }
 
     /**
-     * Runs one command.
+     * Runs a subcommand.
      *
-     * @param args the words after {@code storage}
+     * @param args the arguments after {@code storage}
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
         return of(new Streams(in, out, err)).execute(args);
     }
 
-    /** The command model, also for the manual. */
+    /** Returns the picocli model, which also generates the man page. */
     static CommandLine of(Streams streams) {
         return new StorageCommand(streams).commandLine();
     }

@@ -3,7 +3,7 @@ package org.pdtoolkit.tools.storage;
 import java.util.zip.CRC32C;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 
-/** Counts the pairs of a space, with a sum that does not depend on their order. */
+/** The count, sizes and an order-independent checksum of the key-value pairs in one space. */
 final class Tally {
     private long pairs;
     private long keyBytes;

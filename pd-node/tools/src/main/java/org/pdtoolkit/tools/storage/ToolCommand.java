@@ -11,14 +11,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** A tool with its commands: parses the command line, runs the command, sorts its failures. */
+/**
+ * The base class of an offline tool. Parses the command line, runs the subcommand, and maps
+ * exceptions to messages and exit codes.
+ */
 public abstract class ToolCommand implements Runnable {
     private static final int WIDTH = 80;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Print this text and exit.")
+            description = "Print this help and exit.")
     private boolean help;
 
     @CommandLine.Spec private CommandSpec spec;
@@ -26,7 +29,8 @@ public abstract class ToolCommand implements Runnable {
     private final Streams streams;
 
     /**
-     * Where a command reads and writes: data and answers to {@code out}, all else to {@code err}.
+     * The standard streams. Data and results go to {@code out}; progress, notes and errors go to
+     * {@code err}.
      */
     public record Streams(InputStream in, PrintStream out, PrintStream err) {}
 
@@ -34,7 +38,7 @@ public abstract class ToolCommand implements Runnable {
         this.streams = streams;
     }
 
-    /** The command model, also for the manual. */
+    /** Returns the picocli model, which also generates the man page. */
     public CommandLine commandLine() {
         CommandLine line = new CommandLine(this);
         line.setUsageHelpWidth(WIDTH);
@@ -52,14 +56,14 @@ public abstract class ToolCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "missing subcommand");
     }
 
     private static int onBadArguments(ParameterException e, String[] args) {
         CommandLine line = e.getCommandLine();
         String name = line.getCommandSpec().qualifiedName();
         line.getErr().println(name + ": " + e.getMessage());
-        line.getErr().println("'" + name + " --help' shows what it takes.");
+        line.getErr().println("'" + name + " --help' shows the usage.");
         return ExitCode.USAGE.number();
     }
 

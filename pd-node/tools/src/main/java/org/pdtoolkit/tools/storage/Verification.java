@@ -19,9 +19,9 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Checks what no part of a storage can know alone: whether log, state and snapshot fit each other,
- * and whether a node could load them. What a crash can leave behind, and the next start repairs, is
- * a note and no problem. Thread: one.
+ * Checks that the log, the state and the snapshot are consistent with each other, and that a node
+ * could load them. An inconsistency that a crash can cause and the next start repairs is reported
+ * as a note, not as a problem. Not thread-safe.
  */
 final class Verification implements ContentSink {
     private static final int PROBLEMS_MAX = 20;
@@ -37,12 +37,12 @@ final class Verification implements ContentSink {
     private long snapshotIndex;
     private long snapshotTerm;
 
-    /** What is damaged, at most twenty lines. */
+    /** Returns the damage found, limited to the first 20 problems. */
     List<String> problems() {
         return problems;
     }
 
-    /** What the next start of the node will put right. */
+    /** Returns the inconsistencies that the next node start repairs. */
     List<String> notes() {
         return notes;
     }
@@ -67,14 +67,19 @@ final class Verification implements ContentSink {
             problem(at + " follows entry " + lastIndex);
         }
         if (Long.compareUnsigned(entry.term(), lastTerm) < 0) {
-            problem(at + " is of term " + entry.term() + ", the one before of term " + lastTerm);
+            problem(
+                    at
+                            + " has term "
+                            + entry.term()
+                            + ", but the previous entry has term "
+                            + lastTerm);
         }
         if (Long.compareUnsigned(entry.term(), head.hard().term()) > 0) {
             problem(
                     at
-                            + " is of term "
+                            + " has term "
                             + entry.term()
-                            + ", but the member has only seen term "
+                            + ", but the hard state has term "
                             + head.hard().term());
         }
         try {
@@ -92,7 +97,7 @@ final class Verification implements ContentSink {
         try {
             ConfStateCodec.decode(state.confState());
         } catch (IllegalArgumentException e) {
-            problem("the applied configuration of members: " + e.getMessage());
+            problem("invalid applied membership configuration: " + e.getMessage());
         }
     }
 
@@ -109,20 +114,23 @@ final class Verification implements ContentSink {
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // its checksum is the backend's, which has already compared it
+        // The backend has already verified the snapshot's checksum.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // a cache: the node drops what does not fit
+        // Regions are a cache; the node drops inconsistent ones.
     }
 
     @Override
     public void end() {
-        // the rest needs the storage itself
+        // The remaining checks need the storage and run in finish().
     }
 
-    /** The checks that come after everything was read once. Errors: CORRUPT, FAILED. */
+    /**
+     * Runs the remaining checks after the content has been read. Throws a storage exception if data
+     * is corrupt or a read fails.
+     */
     void finish(Storage storage) {
         try (OrderedStore.View view = storage.ordered().view()) {
             for (Space space : Space.values()) {
@@ -190,7 +198,7 @@ final class Verification implements ContentSink {
             problem(
                     "the state ends at index "
                             + applied.index()
-                            + ", but the log begins behind "
+                            + ", but the log starts after index "
                             + head.baseIndex()
                             + ": files are missing or older than the others");
         }
@@ -204,13 +212,13 @@ final class Verification implements ContentSink {
                                     + lastIndex
                             : "the state at index "
                                     + applied.index()
-                                    + " is of another term than the log";
+                                    + " has a different term than the log entry";
             boolean installed = snapshotIndex == applied.index() && snapshotTerm == applied.term();
             if (installed) {
                 notes.add(
                         what
-                                + ": a crash came between installing the snapshot and cutting the"
-                                + " log; the next start cuts it");
+                                + ": the node crashed between installing the snapshot and"
+                                + " truncating the log; the next start truncates the log");
             } else {
                 problem(what + ": files are missing or older than the others");
             }

@@ -7,18 +7,21 @@ import org.pdtoolkit.member.content.ContentSink;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Reads everything and checks that it fits together. */
+/**
+ * Implements {@code storage verify}, which reads a whole data directory and checks its consistency.
+ */
 @Command(
         name = "verify",
         description = {
-            "Reads everything in a data dir, pairs forwards and backwards, and checks that log,"
-                    + " state and snapshot fit together and that a node could load them.",
-            "Prints the digest of the content: two data dirs with the same one hold the same,"
-                    + " whatever their backends."
+            "Reads the whole data directory, scanning the key-value pairs in both"
+                    + " directions. Checks that the log, state and snapshot are consistent and"
+                    + " that a node could load them.",
+            "Prints a digest of the content. Data directories with equal digests have"
+                    + " equal content, regardless of their backends."
         },
         footer = "Example: pd-node storage verify /var/lib/pd-node/pd1 --progress")
 final class VerifyCommand extends LongCommand {
-    @Parameters(paramLabel = "DIR", description = "The data dir of a stopped node.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Override
@@ -39,8 +42,9 @@ final class VerifyCommand extends LongCommand {
                     directory
                             + ": damaged:\n  "
                             + String.join("\n  ", verification.problems())
-                            + "\nKeep a copy of the data dir, then restore it from a backup, or"
-                            + " remove this member and add it again empty");
+                            + "\nKeep a copy of the data directory. Then restore it from a"
+                            + " backup, or remove this member and add it again with an empty"
+                            + " data directory");
         }
         streams()
                 .out()

@@ -8,7 +8,7 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
-/** Hands over everything but the regions: for a backend that keeps none. */
+/** Forwards all content except the regions, for a backend that does not store regions. */
 class WithoutRegions implements ContentSink {
     private final ContentSink target;
 
@@ -48,7 +48,7 @@ class WithoutRegions implements ContentSink {
 
     @Override
     public void region(long id, Bytes value) {
-        // the stores report it again
+        // The stores report their regions again in heartbeats.
     }
 
     @Override

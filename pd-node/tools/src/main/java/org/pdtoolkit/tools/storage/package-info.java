@@ -1,14 +1,14 @@
 /**
- * {@code pd-node storage}: looks into, checks, copies and converts the data dir of a stopped node.
+ * Implements {@code pd-node storage}, which inspects, verifies, copies and converts the data
+ * directory of a stopped node.
  *
- * <p>Everything durable is taken as one sequence of parts, the {@linkplain
- * org.pdtoolkit.member.content.ContentSink content}. A {@link
- * org.pdtoolkit.server.offline.ContentSource} hands it out in one order, whatever the backend; what
- * takes it is a storage being built ({@link org.pdtoolkit.server.offline.ContentBuilder}), a stream
- * ({@link org.pdtoolkit.member.content.ContentEncoder}), or a check. So an export is source to
- * stream, an import stream to storage, a conversion source to storage, and two storages hold the
- * same when their streams have the same digest.
+ * <p>All commands treat a storage as one ordered stream of {@linkplain
+ * org.pdtoolkit.member.content.ContentSink content}. {@link
+ * org.pdtoolkit.tools.storage.ContentSource} produces the stream in the same order for every
+ * backend. The consumer builds a new storage ({@link org.pdtoolkit.tools.storage.ContentBuilder}),
+ * writes an export ({@link org.pdtoolkit.member.content.ContentEncoder}), or verifies the content.
+ * Two storages have equal content if their streams have equal digests.
  *
- * <p>Start with {@link org.pdtoolkit.server.offline.StorageCommand}.
+ * <p>Start with {@link org.pdtoolkit.tools.storage.StorageCommand}.
  */
 package org.pdtoolkit.tools.storage;

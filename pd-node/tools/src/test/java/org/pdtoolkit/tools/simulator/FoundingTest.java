@@ -39,7 +39,7 @@ import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.PutStoreResponse;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
-/** Simulated stores begin a cluster while its leadership changes hands. */
+/** Tests bootstrapping a cluster while the PD leader changes. */
 @Timeout(60)
 @Tag("slow")
 class FoundingTest {
@@ -49,7 +49,7 @@ class FoundingTest {
     private static final CompletionStage<HttpReply> NO_PAGE =
             CompletableFuture.completedStage(HttpReply.empty(404));
 
-    /** Gives leadership up at each call once, after it was carried out: the answer is lost. */
+    /** A PD that executes each call once and then loses leadership before it responds. */
     private static final class Restless extends PDGrpc.PDImplBase {
         private final Set<String> lost = new HashSet<>();
         private final List<Store> stores = new ArrayList<>();
@@ -141,7 +141,7 @@ class FoundingTest {
 
         StoresException refusal = assertThrows(StoresException.class, this::found);
 
-        assertTrue(refusal.getMessage().contains("refused to begin"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("rejected the bootstrap"), refusal.getMessage());
         assertEquals(1, leader.stores.size());
     }
 }

@@ -22,7 +22,10 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreReport;
 import org.pdtoolkit.wire.pdpb.TransferLeader;
 
-/** Regions 1 and 2 are on stores 1, 2 and 3, of which only store 1 is left. */
+/**
+ * Tests unsafe recovery of regions 1 and 2, which have peers on stores 1, 2 and 3. Only store 1
+ * survives.
+ */
 class RecoveryWorkTest {
     private static final long NOW = 100_000;
 
@@ -165,7 +168,7 @@ class RecoveryWorkTest {
         assertEquals("1:Voter 2:Learner 3:Learner", roles(first));
     }
 
-    /** PD has another leader, which knows nothing of the recovery. */
+    /** Covers a PD leader change: the new leader does not know about the recovery. */
     @Test
     void aForcedLeaderWhomNobodyToldToStopStepsDownByItself() {
         force(1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Option;
 
 class StoresManPageTest {
-    /** Tests run in the module's folder. */
+    /** Relative to the module directory, where tests run. */
     private static final Path PAGE = Path.of("../../man/pd-node-stores.8");
 
     @Test

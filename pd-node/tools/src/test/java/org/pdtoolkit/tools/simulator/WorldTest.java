@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.pdpb.SplitID;
 import org.pdtoolkit.wire.pdpb.TransferLeader;
 
 class WorldTest {
-    /** Remembers what PD was told. */
+    /** Records the requests sent to PD. */
     private static final class Heard implements World.Pd {
         private final List<Long> reported = new ArrayList<>();
         private final List<List<ByteString>> splits = new ArrayList<>();
@@ -43,7 +43,7 @@ class WorldTest {
 
         @Override
         public void reportSplit(List<Region> regions) {
-            // the reports that follow say the same
+            // The following heartbeats carry the same information.
         }
     }
 
@@ -84,7 +84,7 @@ class WorldTest {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Words such as {@code add4 learner1 remove2}. */
+    /** Parses changes such as {@code add4 learner1 remove2}. */
     private static ChangePeerV2 changes(String text) {
         ChangePeerV2.Builder changes = ChangePeerV2.newBuilder();
         for (String word : Arrays.asList(text.split(" ", -1))) {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.pdtoolkit.tools.storage.CommandManPage;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Writes {@code pd-node-snapshot(8)} from the command model. */
+/** Generates {@code pd-node-snapshot(8)} from the picocli model. */
 public final class SnapshotManPage extends CommandManPage {
     private SnapshotManPage() {}
 
@@ -18,17 +18,19 @@ public final class SnapshotManPage extends CommandManPage {
         List<CommandSpec> commands =
                 begin(
                         "PD-NODE-SNAPSHOT",
-                        "look into a saved snapshot, and found a cluster from it",
+                        "inspect a saved snapshot, or restore a cluster from it",
                         SnapshotCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
-                "A snapshot is what \\fBetcdctl snapshot save\\fR saves from a running node: all"
-                        + " keys with their history, leases, users, roles and alarms of one moment."
-                        + " It is saved while the node goes on serving.",
-                "A restored cluster is a new one, with members and ids of its own. What was written"
-                        + " after the snapshot is lost, and revisions are given out again unless"
-                        + " they are raised. Region data are not part of a snapshot: the stores"
-                        + " report them again.",
+                "A snapshot is the file that \\fBetcdctl snapshot save\\fR saves from a"
+                        + " running node. It contains all keys with their history, and the leases,"
+                        + " users, roles and alarms, at one point in time. The node continues to"
+                        + " serve requests while the snapshot is saved.",
+                "A restored cluster is a new cluster with new cluster and member ids."
+                        + " Writes made after the snapshot are lost, and their revisions are"
+                        + " reused unless you give \\fB\\-\\-bump\\-revision\\fR. A snapshot"
+                        + " contains no region metadata; the stores report their regions again in"
+                        + " heartbeats.",
                 "The stores hold ids that were allocated after the snapshot, so the restore skips"
                         + " \\fB\\-\\-id\\-margin\\fR ids. The leader also never allocates"
                         + " at or below an id that it has seen in a heartbeat. If it sees one"
@@ -41,25 +43,26 @@ public final class SnapshotManPage extends CommandManPage {
                         + " reset\\-ts, set the margin above the age of the snapshot plus any such"
                         + " move. Timestamps that are ahead of the clock run 10% slow until it has"
                         + " caught up.",
-                "Settings, placement rules, keyspaces, GC safe points and store states return to"
-                        + " their values in the snapshot. Before stores and clients connect, repeat"
-                        + " later changes of rules and settings, create later keyspaces again with"
-                        + " their old ids (or a new keyspace gets the id, and the data, of a lost"
-                        + " one), and set later GC barriers again. Restart stores that joined"
-                        + " later, so that they register.");
+                "Settings, placement rules, keyspaces, GC safe points and store states"
+                        + " return to their values in the snapshot. Before stores and clients"
+                        + " connect, redo the changes made after the snapshot: update rules and"
+                        + " settings, set GC barriers, and recreate keyspaces with their old ids."
+                        + " Otherwise a new keyspace could get the id, and the data, of a lost"
+                        + " one. Restart the stores that joined after the snapshot, so that they"
+                        + " register again.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
         line(".SH SNAPSHOT FORMAT");
         text(
-                "The export format of \\fBpd-node-storage\\fR(8), version 1, with an empty log"
-                        + " head, the pairs of the history and of the replicated records, and no"
-                        + " snapshot inside; then zeros up to a multiple of 512 bytes; then the"
-                        + " SHA\\-256 of everything before it (32 bytes). etcdctl checks the"
-                        + " size, the restore all of it. Files of etcd itself (bbolt databases)"
-                        + " are told apart and refused.");
+                "A snapshot uses version 1 of the export format in"
+                        + " \\fBpd-node-storage\\fR(8). It has an empty log header, the key"
+                        + " history and the replicated records, and no Raft snapshot. Zeros pad"
+                        + " the content to a multiple of 512 bytes, followed by the SHA\\-256 of"
+                        + " all preceding bytes (32 bytes). etcdctl checks only the size; restore"
+                        + " verifies everything. etcd's own snapshots (bbolt databases) are"
+                        + " detected and rejected.");
         environmentAndExit();
         line(".BR pd-node (8),");
-        line(".BR pd-node-storage (8),");
-        line(".BR pd-storage (7)");
+        line(".BR pd-node-storage (8)");
     }
 }

@@ -188,15 +188,15 @@ class SnapshotToolTest {
             textBlock =
                     """
             WORDS                                                  | SAYS
-            --bump-revision 5                                      | need each other
-            --mark-compacted                                       | need each other
-            --bump-revision 0 --mark-compacted                     | need each other
+            --bump-revision 5                                      | must be used together
+            --mark-compacted                                       | must be used together
+            --bump-revision 0 --mark-compacted                     | must be used together
             --bump-revision x --mark-compacted                     | --bump-revision
-            --bump-revision 9223372036854775800 --mark-compacted   | cannot be raised
+            --bump-revision 9223372036854775800 --mark-compacted   | would overflow if raised
             --id-margin -1                                         | expected 0 to
             --id-margin 9223372036854775807                        | expected 0 to
             --timestamp-margin 315360001                           | expected 0 to 315360000
-            --storage paper                                        | there is no storage 'paper'
+            --storage paper                                        | unknown storage backend 'paper'
             --advertise-peer-urls http://127.0.0.1:21009           | only once
             --name n4                                              | n4
             """)
@@ -294,10 +294,12 @@ class SnapshotToolTest {
 
         Tool.Result none = Tool.snapshot("status", directory.resolve("none.db"));
         assertEquals(2, none.code());
-        assertTrue(none.err().contains("there is no such file"), none.err());
+        assertTrue(none.err().contains(": no such file"), none.err());
     }
 
-    /** The two begin alike, so that only the end tells them apart. */
+    /**
+     * A snapshot and an export start with the same bytes, so only the trailer distinguishes them.
+     */
     @Test
     void anImportOfASnapshotIsToldWhichCommandTakesIt() throws IOException {
         Path made = directory.resolve("n1");
@@ -314,6 +316,6 @@ class SnapshotToolTest {
         Files.write(file, Arrays.copyOf(saved, saved.length + 1));
         Tool.Result longer = Tool.run("import", file, "--data-dir", made, "--to", "file");
         assertEquals(3, longer.code(), longer.err());
-        assertTrue(longer.err().contains("more bytes"), longer.err());
+        assertTrue(longer.err().contains("extra bytes"), longer.err());
     }
 }

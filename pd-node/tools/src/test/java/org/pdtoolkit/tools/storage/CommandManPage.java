@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What the manual pages of the offline tools have in common. */
+/** The base class of the man page generators for the offline tools. */
 public class CommandManPage {
     public static final Streams STREAMS =
             new Streams(InputStream.nullInputStream(), System.out, System.err);
@@ -21,7 +21,7 @@ public class CommandManPage {
         return page.toString();
     }
 
-    /** Writes everything up to the synopsis; returns the commands. */
+    /** Writes the page up to and including the synopsis, and returns the subcommands. */
     public final List<CommandSpec> begin(String title, String purpose, CommandLine root) {
         List<CommandSpec> commands = new ArrayList<>();
         root.getSubcommands().values().forEach(line -> commands.add(line.getCommandSpec()));
@@ -41,7 +41,9 @@ public class CommandManPage {
 
     public final void environmentAndExit() {
         line(".SH ENVIRONMENT");
-        item("\\fBPD_NODE_JAVA_OPTS\\fR", "Heap and collector flags, as for \\fBpd-node\\fR(8).");
+        item(
+                "\\fBPD_NODE_JAVA_OPTS\\fR",
+                "JVM heap and garbage collector flags, as for \\fBpd-node\\fR(8).");
         line(".SH EXIT STATUS");
         for (ExitCode code : ExitCode.values()) {
             item("\\fB" + code.number() + "\\fR", escape(code.meaning()));

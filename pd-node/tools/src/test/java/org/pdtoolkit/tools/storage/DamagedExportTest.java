@@ -30,7 +30,7 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
-/** An export that is not what was written is refused, and leaves nothing. */
+/** Checks that a corrupt export is rejected and leaves no data directory. */
 class DamagedExportTest {
     @TempDir private Path folder;
 
@@ -98,7 +98,7 @@ class DamagedExportTest {
         assertRefused(twice, "twice");
     }
 
-    /** Its block checksums are right, so only the digest tells. */
+    /** All block checksums remain valid, so only the digest reveals the missing block. */
     @Test
     void oneWithABlockLeftOutIsRefused() {
         int from = ContentFormat.MAGIC.length + Integer.BYTES;

@@ -32,9 +32,9 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * The offline tools on damaged data directories, and on exports and snapshots whose content is
- * damaged under correct checksums. Each command succeeds or explains; none has an internal error.
- * {@code -Dtrials} sets the number of trials.
+ * Runs the offline tools on corrupt data directories, and on exports and snapshots with corrupt
+ * content but valid checksums. Each command must succeed or fail with an explanation, never with an
+ * internal error. {@code -Dtrials} sets the number of trials.
  */
 @Tag("slow")
 class GeneratedDamageTest {
@@ -185,7 +185,7 @@ class GeneratedDamageTest {
             types.add(type);
             payloads.add(payload);
         }
-        // Half of the trials take the largest block, which holds the keys.
+        // Half of the trials corrupt the largest block, which holds the keys.
         int damaged =
                 random.nextBoolean()
                         ? random.nextInt(types.size())

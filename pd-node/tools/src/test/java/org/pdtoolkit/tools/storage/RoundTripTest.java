@@ -36,7 +36,10 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.History;
 import org.pdtoolkit.storage.tck.Picture;
 
-/** What was exported, imported or converted answers as the original does, between all backends. */
+/**
+ * Checks that an exported, imported or converted storage equals the original, for every pair of
+ * backends.
+ */
 @Tag("slow")
 class RoundTripTest {
     private static final int HISTORIES = 5;
@@ -103,7 +106,7 @@ class RoundTripTest {
         publish(storage, 1_000_000);
     }
 
-    /** More than one chunk and more than one batch of everything. */
+    /** Writes enough entries and pairs to span several chunks and batches. */
     private static void many(Storage storage) {
         storage.log().initialize(IDENTITY);
         storage.log().append(new HardState(1, 1, 3_000), entries(1, 3_001, 0));
@@ -115,7 +118,7 @@ class RoundTripTest {
         storage.ordered().commit(batch, new AppliedState(3_000, 1, Bytes.EMPTY));
     }
 
-    /** More than one chunk, with ids that are negative as signed numbers. */
+    /** Writes several chunks of regions, including ids that are negative as signed numbers. */
     private static void regions(Storage storage) {
         List<RegionStore.Write> writes = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {

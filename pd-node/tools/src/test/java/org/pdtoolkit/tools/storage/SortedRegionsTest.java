@@ -15,7 +15,7 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
-/** Regions come in the order of their ids, however little memory there is. */
+/** Checks that regions are read in id order for any memory budget. */
 class SortedRegionsTest {
     private static final List<Long> IDS = List.of(0L, 1L, 2L, 3_000L, Long.MAX_VALUE, -5L, -1L);
 

@@ -24,14 +24,17 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 
-/** The command line of {@code pd-node storage}: what it refuses, with which code and words. */
+/** Tests the arguments, exit codes and error messages of {@code pd-node storage}. */
 class StorageCommandTest {
     private static final Bytes IDENTITY =
             Bytes.wrap(new byte[] {1, 0, 0, 0, 0, 0, 0, 0, 42, -1, 0, 0, 0, 0, 0, 0, 7});
 
     @TempDir private Path folder;
 
-    /** Makes {@code node} (a data dir), {@code empty}, {@code other} (no storage), and a file. */
+    /**
+     * Creates a data directory {@code node}, an {@code empty} directory, an unrelated directory
+     * {@code other}, and a file.
+     */
     private void prepare() throws IOException {
         Tool.make("file", folder.resolve("node"), StorageCommandTest::fill);
         Files.createDirectory(folder.resolve("empty"));
@@ -61,42 +64,42 @@ class StorageCommandTest {
             textBlock =
                     """
                     WORDS                                          | CODE | SAYS
-                    ''                                             | 2    | a command is missing
+                    ''                                             | 2    | missing subcommand
                     inspekt @/node                                 | 2    | inspekt
                     inspect                                        | 2    | DIR
                     inspect @/node @/node                          | 2    | node
                     inspect @/node --format yaml                   | 2    | yaml
                     inspect @/node --frmat json                    | 2    | --frmat
                     inspect @/nowhere                              | 2    | no such directory
-                    inspect @/empty                                | 2    | holds no storage
-                    inspect @/other                                | 2    | holds no storage
+                    inspect @/empty                                | 2    | not a pd-node data dir
+                    inspect @/other                                | 2    | not a pd-node data dir
                     inspect @/text                                 | 2    | not a directory
                     inspect @/broken                               | 2    | no such directory
                     verify @/nowhere                               | 2    | no such directory
-                    verify @/empty                                 | 2    | holds no storage
+                    verify @/empty                                 | 2    | not a pd-node data dir
                     export @/node                                  | 2    | --output
                     export @/nowhere --output @/x                  | 2    | no such directory
                     export @/node --output @/empty                 | 2    | a directory
-                    export @/node --output @/node/x                | 2    | inside of
+                    export @/node --output @/node/x                | 2    | must not be inside
                     export @/node --output @/nowhere/x             | 1    | nowhere
                     import @/text --to file                        | 2    | --data-dir
                     import @/text --data-dir @/new                 | 2    | --to
                     import @/nowhere --data-dir @/new --to file    | 2    | no such file
                     import @/empty --data-dir @/new --to file      | 2    | no such file
-                    import @/text --data-dir @/new --to nosql      | 2    | there is no storage
+                    import @/text --data-dir @/new --to nosql      | 2    | unknown storage backend
                     import @/text --data-dir @/node --to file      | 2    | not an empty directory
                     import @/text --data-dir @/text --to file      | 2    | not an empty directory
-                    import @/text --data-dir @/odd --to file       | 2    | something else
+                    import @/text --data-dir @/odd --to file       | 2    | unrelated files
                     import @/text --data-dir @/new --to file       | 3    | not an export
                     import @/text --data-dir @/empty --to file     | 3    | not an export
                     import @/text --data-dir @/new --to file --option a=b | 2    | option "a"
                     import @/text --data-dir @/new --to file --option a | 2    | a
                     convert @/node --output @/new                  | 2    | --to
                     convert @/node --to file                       | 2    | --output
-                    convert @/node --from h2 --to file --output @/new | 2    | its storage is 'file'
+                    convert @/node --from h2 --to file --output @/new | 2    | its backend is 'file'
                     convert @/nowhere --to file --output @/new     | 2    | no such directory
-                    convert @/node --to file --output @/node       | 2    | inside of
-                    convert @/node --to file --output @/node/new   | 2    | inside of
+                    convert @/node --to file --output @/node       | 2    | must not be inside
+                    convert @/node --to file --output @/node/new   | 2    | must not be inside
                     convert @/node --to file --output @/other      | 2    | not an empty directory
                     """)
     void wrongArgumentsAreRefusedAndChangeNothing(String words, int code, String says)
@@ -176,7 +179,7 @@ class StorageCommandTest {
         assertTrue(table.contains("entries 1 to 1 (1), terms 1 to 1"), table);
         try (JsonParser parser = new JsonFactory().createParser(json)) {
             while (parser.nextToken() != null) {
-                // reads it all, or fails
+                // Drain the iterator; a read error fails the test.
             }
         }
         String flat = json.replaceAll("\\s+", "");

@@ -3,7 +3,7 @@ package org.pdtoolkit.tools.storage;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Writes {@code pd-node-storage(8)} from the command model. */
+/** Generates {@code pd-node-storage(8)} from the picocli model. */
 final class StorageManPage extends CommandManPage {
     private StorageManPage() {}
 
@@ -17,42 +17,47 @@ final class StorageManPage extends CommandManPage {
         List<CommandSpec> commands =
                 begin(
                         "PD-NODE-STORAGE",
-                        "look into, check, copy and convert the data dir of a node",
+                        "inspect, verify, copy and convert the data directory of a node",
                         StorageCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
-                "The node must be stopped; one that runs is named by its process id and left"
-                        + " alone. The backend is read from the data dir.",
-                "Opening a data dir may do what every start of the node does: finish what a crash"
-                        + " interrupted, and bring an older disk format to the current one."
-                        + " Nothing else is written to it. A directory without a storage is"
-                        + " refused, never made into one.",
-                "Answers go to standard output, everything else to standard error. What takes"
-                        + " longer than a second tells how far it is if standard error is a"
-                        + " terminal.");
+                "The node must be stopped. If it is running, the command fails and"
+                        + " prints its process id. The backend is detected from the data"
+                        + " directory; pd\\-node/docs/STORAGE.md describes the backends.",
+                "Like a node start, opening a data directory may run crash recovery and"
+                        + " upgrade an older disk format. Nothing else is written to it. A"
+                        + " directory that is not a data directory is rejected and never"
+                        + " initialized.",
+                "Results go to standard output, and progress and errors to standard"
+                        + " error. If standard error is a terminal, a command that runs longer"
+                        + " than a second shows its progress.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
         line(".SH COPIES OF A MEMBER");
         text(
-                "Never start both a data dir and its copy: two members would vote with one name."
-                        + " In a cluster of several members start only a copy that was made after"
-                        + " the member stopped for the last time. An older one has forgotten votes"
-                        + " and entries that the others count on; remove the member and add it"
-                        + " again empty instead. A copy of the only member of a cluster may be"
-                        + " older: then what came after it is lost, timestamps may repeat.");
+                "Never start both a data directory and its copy, because two members"
+                        + " would vote with the same id. In a cluster with several members, start"
+                        + " a copy only if the member has not run since the copy was made. An"
+                        + " older copy lacks votes and log entries that the other members rely"
+                        + " on; instead, remove the member and add it again with an empty data"
+                        + " directory. In a one\\-member cluster you can start an older copy, but"
+                        + " later writes are lost and timestamps may repeat.");
         line(".SH EXPORT FORMAT");
         text(
-                "Big endian. It begins with PDEXPORT and the version (4 bytes). Blocks follow:"
-                        + " type (1), length (4), payload, CRC32C (4) of all three. Types in their"
-                        + " order: 1 log head, 2 log entries, 3 applied state, 4 pairs, 5 snapshot,"
-                        + " 6 its content, 8 regions, 7 the SHA\\-256 of everything before this"
-                        + " block. That is the digest the commands print. Equal content gives"
-                        + " equal bytes, whatever the backend.");
+                "All integers are big\\-endian. The stream begins with PDEXPORT and a"
+                        + " 4\\-byte version. Each following block has a type (1 byte), a length"
+                        + " (4 bytes), a payload, and a CRC32C of these three fields (4 bytes)."
+                        + " The block types appear in this order: 1 log header, 2 log entries, 3"
+                        + " applied state, 4 key\\-value pairs, 5 snapshot, 6 snapshot content, 8"
+                        + " regions, 7 end. The end block holds the SHA\\-256 of all preceding"
+                        + " bytes, which is the digest that the commands print. Equal content"
+                        + " produces equal bytes with every backend.");
         text(
-                "Version 2 is version 1 with regions, and is written only if there are any. Either"
-                        + " is read. A backend that keeps no regions takes everything else.");
+                "Version 2 adds regions to version 1, and is written only if the data"
+                        + " directory has regions. Both versions can be imported. A backend that"
+                        + " does not store regions imports everything else.");
         environmentAndExit();
         line(".BR pd-node (8),");
-        line(".BR pd-storage (7)");
+        line(".BR pd-node-snapshot (8)");
     }
 }

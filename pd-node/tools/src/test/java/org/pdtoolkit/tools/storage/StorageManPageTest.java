@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.tools.snapshot.SnapshotManPage;
 
-/** The checked-in pages are what the models say; {@code -Dtestdata.rewrite=true} renews them. */
+/**
+ * Checks that the committed man pages match the picocli models. Regenerate them with {@code
+ * -Dtestdata.rewrite=true}.
+ */
 class StorageManPageTest {
     private static final Path PAGES = Path.of("..", "..", "man");
 

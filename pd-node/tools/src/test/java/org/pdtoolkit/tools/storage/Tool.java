@@ -19,15 +19,15 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.Picture;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 
-/** Runs {@code pd-node storage} in this process, and makes data dirs for it. */
+/** Runs the offline tools in this process and creates data directories for them. */
 public final class Tool {
-    /** How a command ended, and what it said. */
+    /** A command's exit code and output. */
     public record Result(int code, byte[] data, String err) {
         public String out() {
             return new String(data, StandardCharsets.UTF_8);
         }
 
-        /** The digest of the content, which is the last word but those of a conversion. */
+        /** Returns the content digest from the command's output. */
         public String digest() {
             return (out() + err).replaceAll("(?s).*digest ([0-9a-f]{64}).*", "$1");
         }
@@ -71,7 +71,7 @@ public final class Tool {
         return result;
     }
 
-    /** Makes a data dir and returns what it then answers. */
+    /** Creates a data directory and returns its content. */
     static Picture make(String backend, Path directory, Consumer<Storage> content) {
         try (Storage storage = StorageChoice.of(backend).open(directory)) {
             content.accept(storage);
@@ -97,7 +97,7 @@ public final class Tool {
         return StorageChoice.available().keySet().stream();
     }
 
-    /** Every backend with every backend. */
+    /** Returns all pairs of source and target backends. */
     static Stream<Map.Entry<String, String>> conversions() {
         return backends().flatMap(from -> backends().map(to -> Map.entry(from, to)));
     }

@@ -23,7 +23,7 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
-/** What {@code verify} takes for damage, and what for a crash. */
+/** Checks that {@code verify} distinguishes damage from the leftovers of a crash. */
 class VerificationTest {
     private static final Bytes NO_MEMBERS = Bytes.EMPTY;
 
@@ -47,7 +47,7 @@ class VerificationTest {
         return Bytes.wrap(bytes);
     }
 
-    /** Ten empty entries of terms 1 and 2, eight applied. */
+    /** Writes ten empty entries in terms 1 and 2, of which eight are applied. */
     private static void sound(Storage storage) {
         storage.log().initialize(identity());
         storage.log().append(new HardState(2, 1, 9), entries(1, 11));
@@ -92,20 +92,20 @@ class VerificationTest {
         LogRecord odd = new LogRecord(2, 11, 9, Bytes.EMPTY);
         LogRecord unread = new LogRecord(2, 11, 0, Bytes.utf8("?"));
         return Stream.of(
-                row("log entry 11 is of term 1, the one before", s -> append(s, hard, old)),
-                row("has only seen term 2", s -> append(s, hard, future)),
+                row("log entry 11 has term 1, but the previous entry", s -> append(s, hard, old)),
+                row("the hard state has term 2", s -> append(s, hard, future)),
                 row("unknown entry type 9", s -> append(s, hard, odd)),
                 row("log entry 11: no command", s -> append(s, hard, unread)),
                 row(
                         "index 12 is committed, but the log ends at 10",
                         s -> s.log().append(new HardState(2, 1, 12), List.of())),
-                row("the log begins behind 9", s -> s.log().compact(9)),
+                row("the log starts after index 9", s -> s.log().compact(9)),
                 row(
                         "the state is at index 11, but the log ends at 10",
                         s -> commit(s, new AppliedState(11, 2, NO_MEMBERS))),
-                row("of another term", s -> commit(s, new AppliedState(9, 1, NO_MEMBERS))),
+                row("has a different term", s -> commit(s, new AppliedState(9, 1, NO_MEMBERS))),
                 row(
-                        "configuration of members",
+                        "membership configuration",
                         s -> commit(s, new AppliedState(9, 2, Bytes.utf8("?")))),
                 row("history key", s -> put(s, Space.HISTORY, Bytes.utf8("?"), Bytes.EMPTY)),
                 row(
