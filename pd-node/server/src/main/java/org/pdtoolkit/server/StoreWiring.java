@@ -5,6 +5,7 @@ import org.pdtoolkit.cluster.store.RecoveryRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
+import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -58,16 +59,17 @@ final class StoreWiring implements Wiring {
         StoreDirectory stores = cluster.stores();
         StoreChanges changes = new StoreChanges(scheduling, stores);
         SystemClock clock = SystemClock.INSTANCE;
+        StoreQueries queries = new StoreQueries(scheduling, stores, clock::wallNanos);
         return List.of(
-                new StoreEndpoints(bootstrap, scheduling, stores, changes, clock::wallNanos),
-                new LimitEndpoints(bootstrap, scheduling, stores, changes),
-                new ProgressEndpoints(bootstrap, scheduling),
+                new StoreEndpoints(bootstrap, queries, changes),
+                new LimitEndpoints(bootstrap, changes),
+                new ProgressEndpoints(bootstrap, queries),
                 new RecoveryEndpoints(
                         bootstrap,
                         new RecoveryRequests(scheduling, stores, clock::wallNanos),
                         clock::wallMillis,
                         clock::monotonicMillis),
-                new ResolvedEndpoints(bootstrap, scheduling, cluster.timestamps()));
+                new ResolvedEndpoints(bootstrap, cluster.timestamps()));
     }
 
     @Override

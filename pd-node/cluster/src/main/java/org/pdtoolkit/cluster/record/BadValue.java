@@ -1,13 +1,16 @@
 package org.pdtoolkit.cluster.record;
 
-/** A value that a setting cannot have, in the words of Go's decoder. */
+/** Thrown when the value for a setting has the wrong JSON type or syntax. The message is Go's. */
 public final class BadValue extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean ofDecoder;
 
     /**
-     * @param ofDecoder whether Go's decoder refuses it; else the setting's own type does
+     * Creates the exception.
+     *
+     * @param ofDecoder true if Go's JSON decoder reports this error, false if the setting's own
+     *     type does; PD's HTTP status differs between the two
      */
     public BadValue(String text, boolean ofDecoder) {
         super(text, null, false, false);

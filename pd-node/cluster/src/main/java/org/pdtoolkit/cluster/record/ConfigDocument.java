@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * The record {@link Records#CONFIG}: PD's settings as JSON, by section and name. An absent setting
+ * The record {@link KeyPath#CONFIG}: PD's settings as JSON, by section and name. An absent setting
  * has its default, and unknown names are preserved.
  *
  * <p>Every value is validated against {@link ConfigTable} when it is set. A stored value that is
@@ -54,7 +54,7 @@ public final class ConfigDocument {
 
     /** Loads the record; never throws because of its content. */
     public static ConfigDocument of(Records records) {
-        return parse(records.get(Records.CONFIG), records.get(DEFAULT_RULE));
+        return parse(records.get(KeyPath.CONFIG), records.get(DEFAULT_RULE));
     }
 
     /**
@@ -251,7 +251,7 @@ public final class ConfigDocument {
         return settings;
     }
 
-    /** Version of the oldest store. */
+    /** Returns the cluster version, which is that of the oldest store. */
     public StoreVersion clusterVersion() {
         return StoreVersion.parse(get(ServerRows.CLUSTER_VERSION));
     }
@@ -260,7 +260,7 @@ public final class ConfigDocument {
         return with(ServerRows.CLUSTER_VERSION, version.toString());
     }
 
-    /** Peers a minute that a store takes in and gives away. */
+    /** The number of peers that may be added to and removed from a store per minute. */
     public record StoreLimit(double addPeer, double removePeer) {
         static StoreLimit fromJson(Object json) {
             Map<String, Object> rates = object(json);
@@ -278,7 +278,7 @@ public final class ConfigDocument {
         }
     }
 
-    /** Null when nothing is set for the store. */
+    /** Returns the store's entry in {@code store-limit}, or null; see {@link StoreLimitConfig}. */
     public StoreLimit storeLimit(long storeId) {
         String id = Long.toUnsignedString(storeId);
         Object limit =
@@ -286,9 +286,7 @@ public final class ConfigDocument {
         return limit == null ? null : StoreLimit.fromJson(limit);
     }
 
-    /**
-     * @param limit null: the default limit applies
-     */
+    /** Sets a store's entry in {@code store-limit}; null removes the entry. */
     public ConfigDocument withStoreLimit(long storeId, StoreLimit limit) {
         return withStoreLimits(Collections.singletonMap(storeId, limit));
     }

@@ -6,22 +6,26 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.wire.JsonTree;
 
-/** Applies the stored settings, and the limits of single stores, to scheduling. */
+/** Applies the stored settings and the store limits to scheduling. */
 public final class ConfigRecords implements RecordReader {
     @Override
     public List<String> paths() {
-        return List.of(Records.CONFIG);
+        return List.of(KeyPath.CONFIG);
     }
 
-    /** The values were validated when they were set; invalid ones that were stored before stay. */
+    /**
+     * Checks only the outer form. Values are validated when they are set, and an invalid stored
+     * value must not block other changes.
+     */
     @Override
     public void validate(String path, Bytes value) {
-        if (path.equals(Records.CONFIG) && !(JsonTree.parse(value) instanceof Map<?, ?>)) {
+        if (path.equals(KeyPath.CONFIG) && !(JsonTree.parse(value) instanceof Map<?, ?>)) {
             throw new IllegalArgumentException("the settings must be a JSON object");
         }
     }
@@ -33,7 +37,7 @@ public final class ConfigRecords implements RecordReader {
         cluster.settings(config.settings());
         StoreLimitConfig limits = new StoreLimitConfig(config);
         cluster.stores().all().forEach(store -> limits.apply(store.info(), cluster.limits()));
-        if (records.under("rules/").isEmpty()) {
+        if (records.under(KeyPath.RULES).isEmpty()) {
             // Until a rule is stored, the default rule follows the replication settings.
             RuleSet standard = RuleSet.standard(cluster.settings());
             if (!List.copyOf(standard.all()).equals(List.copyOf(cluster.rules().all()))) {
@@ -42,9 +46,9 @@ public final class ConfigRecords implements RecordReader {
         }
         String problems = String.join("; ", config.problems());
         if (config.replicationInDoubt()) {
-            cluster.failures().blockingRecord(Records.CONFIG, problems);
+            cluster.failures().blockingRecord(KeyPath.CONFIG, problems);
         } else if (!problems.isEmpty()) {
-            cluster.failures().invalidRecord(Records.CONFIG, problems);
+            cluster.failures().invalidRecord(KeyPath.CONFIG, problems);
         }
     }
 }

@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.JsonTree;
  */
 public final class ConfigTable {
 
-    /** What the structs are called in the errors of Go's decoder. */
+    /** The name of each section's Go struct, which appears in PD's decoding errors. */
     private static final Map<String, String> STRUCTS =
             Map.of(
                     "schedule", "ScheduleConfig",
@@ -84,14 +84,14 @@ public final class ConfigTable {
     }
 
     /**
-     * A section by its name.
+     * Returns a section by name.
      *
-     * @throws IllegalArgumentException there is none
+     * @throws IllegalArgumentException if there is no such section
      */
     public static Group section(String name) {
         Group section = SECTIONS.get(name);
         if (section == null) {
-            throw new IllegalArgumentException("no section " + name);
+            throw new IllegalArgumentException("unknown configuration section " + name);
         }
         return section;
     }
@@ -100,7 +100,7 @@ public final class ConfigTable {
         return SECTIONS.containsKey(name);
     }
 
-    /** Whether a path in a section leads to one setting, not to a group of them. */
+    /** Returns whether a path within a section names a single setting rather than a group. */
     public static boolean isSetting(String section, List<String> path) {
         Entry entry = section(section);
         for (String name : path) {

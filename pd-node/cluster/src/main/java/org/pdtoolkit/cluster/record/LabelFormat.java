@@ -4,7 +4,9 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
-/** What labels of stores may look like. Source: PD's {@code pkg/schedule/config/util.go}. */
+/**
+ * Validates the keys and values of store labels. Source: PD's {@code pkg/schedule/config/util.go}.
+ */
 public final class LabelFormat {
     private static final Pattern KEY =
             Pattern.compile("^[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?$");
@@ -12,16 +14,12 @@ public final class LabelFormat {
 
     private LabelFormat() {}
 
-    /**
-     * @throws Refusal it cannot be the name of a label
-     */
+    /** Throws a {@link Refusal} if the label key is malformed. */
     public static void checkKey(String key) {
         check(key, KEY);
     }
 
-    /**
-     * @throws Refusal it cannot be a label's value
-     */
+    /** Throws a {@link Refusal} if the label value is malformed. */
     public static void checkValue(String value) {
         check(value, VALUE);
     }

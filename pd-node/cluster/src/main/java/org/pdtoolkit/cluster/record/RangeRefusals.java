@@ -5,10 +5,10 @@ import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Refuses a value outside a setting's range. A value that PD refuses too gets PD's message and
- * status, which clients compare; any other gets a message that states the range.
+ * Rejects a value outside a setting's range. A value that PD also rejects gets PD's message and
+ * status, which clients compare; any other value gets a message that states the range.
  *
- * <p>Source: the methods {@code Validate} in PD's {@code pkg/schedule/config/config.go} and {@code
+ * <p>Source: the {@code Validate} methods in PD's {@code pkg/schedule/config/config.go} and {@code
  * server/config/config.go}.
  */
 final class RangeRefusals {

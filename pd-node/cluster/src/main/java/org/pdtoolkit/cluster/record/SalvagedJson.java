@@ -24,7 +24,7 @@ public record SalvagedJson(Object value, boolean complete) {
     private static final int NUMBER_CHARS_MAX = 400;
     private static final String PLACEHOLDER = "(unreadable)";
 
-    /** The size of a stored value bounds what this parser can allocate. */
+    /** A parser without limits. Its allocations are bounded by the size of the stored value. */
     private static final JsonFactory UNCONSTRAINED =
             JsonFactory.builder()
                     .streamReadConstraints(
@@ -79,7 +79,10 @@ public record SalvagedJson(Object value, boolean complete) {
         }
     }
 
-    /** Writes a field's name only once its value has been read, so that no name dangles. */
+    /**
+     * Copies one value. The field name is written only after the value is read, so that a syntax
+     * error leaves no name without a value.
+     */
     private static void copyValue(JsonParser in, JsonGenerator out) throws IOException {
         JsonToken token = in.currentToken();
         String text = in.getText();

@@ -9,12 +9,14 @@ import java.util.Set;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.wire.JsonTree;
 
-/** The setting {@code schedule.schedulers-v2}: which schedulers run, with what arguments. */
+/**
+ * Encodes and decodes {@code schedule.schedulers-v2}, the list of schedulers and their arguments.
+ */
 public final class SchedulerList {
 
     private SchedulerList() {}
 
-    /** In the form of {@link JsonTree}. */
+    /** Returns the list as a {@link JsonTree} value. */
     static Object toJson(List<Schedulers.Entry> entries) {
         List<Object> list = new ArrayList<>();
         for (Schedulers.Entry entry : entries) {
@@ -29,8 +31,9 @@ public final class SchedulerList {
     }
 
     /**
-     * Empty when the settings say nothing, which means the standard ones. Those run, too, where the
-     * list does not name them: one that was removed is in it, as disabled.
+     * Returns the configured schedulers; empty if the setting is unset, which means the defaults.
+     * Default schedulers that the list omits are added, because a removed one is listed as
+     * disabled.
      */
     public static List<Schedulers.Entry> of(ConfigDocument config) {
         List<Schedulers.Entry> entries =
@@ -48,7 +51,9 @@ public final class SchedulerList {
     }
 
     /**
-     * @throws IllegalArgumentException it is no such list
+     * Decodes the list.
+     *
+     * @throws IllegalArgumentException if the value is not a list of schedulers
      */
     static List<Schedulers.Entry> ofJson(Object json) {
         List<Schedulers.Entry> entries = new ArrayList<>();
@@ -56,12 +61,13 @@ public final class SchedulerList {
             return entries;
         }
         if (!(json instanceof List<?> list)) {
-            throw new IllegalArgumentException("schedulers-v2 is a list, not " + json);
+            throw new IllegalArgumentException("schedulers-v2 must be a list, got " + json);
         }
         for (Object item : list) {
             if (!(item instanceof Map<?, ?> fields)
                     || !(fields.get("type") instanceof String type)) {
-                throw new IllegalArgumentException("not a scheduler: " + item);
+                throw new IllegalArgumentException(
+                        "a scheduler must be an object with a type, got " + item);
             }
             List<String> arguments = new ArrayList<>();
             if (fields.get("args") instanceof List<?> given) {

@@ -3,19 +3,19 @@ package org.pdtoolkit.cluster.record;
 import java.util.regex.Pattern;
 
 /**
- * Version of a store or of the cluster.
+ * The semantic version of a store or of the cluster.
  *
  * <p>Source: github.com/coreos/go-semver and PD's {@code pkg/versioninfo}.
  *
- * @param preRelease what follows the hyphen; empty for a release
- * @param metadata what follows the plus sign; does not count in comparisons
+ * @param preRelease the part after the hyphen; empty for a release
+ * @param metadata the part after the plus sign; ignored by {@link #compareTo}
  */
 public record StoreVersion(long major, long minor, long patch, String preRelease, String metadata)
         implements Comparable<StoreVersion> {
-    /** Of a cluster whose stores have not said theirs. */
+    /** The cluster version before any store has registered. */
     public static final StoreVersion NONE = new StoreVersion(0, 0, 0, "", "");
 
-    /** Of stores from the time before they said it. */
+    /** The version assumed for a store that reports none. */
     private static final StoreVersion OLDEST = new StoreVersion(1, 0, 0, "", "");
 
     private static final Pattern IDENTIFIER = Pattern.compile("[0-9A-Za-z.-]+");
@@ -23,7 +23,9 @@ public record StoreVersion(long major, long minor, long patch, String preRelease
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,18}");
 
     /**
-     * @throws IllegalArgumentException in Go's words
+     * Parses a version.
+     *
+     * @throws IllegalArgumentException with Go's message, if the version is malformed
      */
     public static StoreVersion parse(String text) {
         if (text.isEmpty()) {
@@ -61,7 +63,10 @@ public record StoreVersion(long major, long minor, long patch, String preRelease
         return Long.parseLong(text);
     }
 
-    /** Whether a store of {@code store} may join a cluster of this version. */
+    /**
+     * Returns whether a store of this version may join: it must be newer than the cluster version,
+     * or have the same major and minor version.
+     */
     public boolean admits(StoreVersion store) {
         return compareTo(store) < 0 || (major == store.major && minor == store.minor);
     }
@@ -78,7 +83,10 @@ public record StoreVersion(long major, long minor, long patch, String preRelease
         return result == 0 ? comparePreRelease(preRelease, other.preRelease) : result;
     }
 
-    /** A release comes after what was built before it; numbers come before words. */
+    /**
+     * Compares as in semver: a release follows its pre-releases, and numeric identifiers precede
+     * alphanumeric ones.
+     */
     private static int comparePreRelease(String one, String other) {
         if (one.isEmpty() || other.isEmpty()) {
             return Boolean.compare(one.isEmpty(), other.isEmpty());

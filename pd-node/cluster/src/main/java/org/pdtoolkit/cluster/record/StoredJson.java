@@ -41,7 +41,8 @@ public final class StoredJson {
     /** Checks that the id in a record agrees with the path of the record. */
     public static void requirePath(String path, String expected) {
         if (!path.equals(expected)) {
-            throw new IllegalArgumentException("by its id the record belongs at " + expected);
+            throw new IllegalArgumentException(
+                    "the id in the record does not match its key; expected the key " + expected);
         }
     }
 

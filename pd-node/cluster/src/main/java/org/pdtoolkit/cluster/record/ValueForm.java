@@ -10,26 +10,26 @@ import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * What a setting looks like in JSON. Named as in the rows of {@link ConfigTable}; values are in the
- * form of {@link JsonTree}.
+ * The JSON form of a setting. Decodes the values of requests, given as {@link JsonTree} values,
+ * with the error messages of Go's decoder.
  */
 public enum ValueForm {
     UINT64("uint64"),
     INT64("int64"),
     INT("int"),
     FLOAT64("float64"),
-    /** {@code "true"} or {@code "false"}, in quotes. */
+    /** A boolean as a string: {@code "true"} or {@code "false"}. */
     SWITCH("bool"),
     BOOL("bool"),
     STRING("string"),
-    /** A duration in Go's form. */
+    /** A duration in Go's format, such as {@code "1h30m"}. */
     DURATION(""),
-    /** One text with commas between the words. */
+    /** A comma-separated list in one string. */
     WORDS(""),
     STRINGS("[]string"),
     LABELS("[]config.StoreLabel"),
     STRING_MAP("map[string]string"),
-    /** Limits of single stores, by their ids. */
+    /** Store limits by store id. */
     LIMITS("map[uint64]config.StoreLimitConfig"),
     SCHEDULERS("config.SchedulerConfigs");
 
@@ -40,11 +40,11 @@ public enum ValueForm {
     }
 
     /**
-     * The value as it is kept.
+     * Decodes a value into the form in which it is stored.
      *
-     * @param field how errors name the setting
-     * @param old what it has now
-     * @throws BadValue the setting cannot have it
+     * @param field the setting's name in error messages
+     * @param old the current value, which null keeps and into which maps are merged
+     * @throws BadValue if the value has the wrong type or syntax
      */
     public Object read(Object json, String field, Object old) {
         if (json == null && this != DURATION && this != WORDS) {
@@ -74,7 +74,7 @@ public enum ValueForm {
                 true);
     }
 
-    /** What Go's decoder calls a JSON value. */
+    /** Returns the name that Go's decoder uses for the type of a JSON value. */
     public static String kind(Object json) {
         if (json instanceof Number number) {
             return "number " + number;
@@ -135,7 +135,7 @@ public enum ValueForm {
             throw new BadValue(e.getMessage(), false);
         }
         if (nanos < 0) {
-            // PD accepts it, and exits when a timer gets it.
+            // PD accepts a negative duration, and then crashes when a timer uses it.
             throw new BadValue("time: invalid duration \"" + text + "\"", false);
         }
         return GoDuration.formatNanos(nanos);
@@ -152,7 +152,7 @@ public enum ValueForm {
         return json;
     }
 
-    /** What is not named stays. */
+    /** Merges the given entries into the old ones. */
     private Object texts(Object json, String field, Object old) {
         Map<String, Object> texts = new TreeMap<>();
         if (old instanceof Map<?, ?> known) {
@@ -165,7 +165,7 @@ public enum ValueForm {
         return texts;
     }
 
-    /** Stores that are not named keep their limits. */
+    /** Merges the given store limits into the old ones. A missing rate is 0. */
     private Object limits(Object json, String field, Object old) {
         Map<String, Object> limits = new TreeMap<>();
         if (old instanceof Map<?, ?> known) {

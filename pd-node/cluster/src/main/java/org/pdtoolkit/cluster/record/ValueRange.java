@@ -18,10 +18,10 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * The values that a setting may have, in the form in which they are stored ({@link JsonTree}).
+ * The allowed values of a setting, as {@link JsonTree} values.
  *
  * @param description completes the sentence "it must be ..."
- * @param test accepts any object, including one of the wrong type
+ * @param test returns whether a value is allowed; takes any object, including one of the wrong type
  * @param nearest maps an invalid stored value to the closest valid one, or to null if there is none
  */
 public record ValueRange(
@@ -88,7 +88,7 @@ public record ValueRange(
         }
     }
 
-    /** Returns the message with which {@link #check} refuses a value. */
+    /** Returns the message of the exception that {@link #check} throws for the value. */
     public String violation(String name, Object value) {
         return ConfigErrors.OUT_OF_RANGE.text(name, shown(value), description);
     }
@@ -99,7 +99,7 @@ public record ValueRange(
         return text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
     }
 
-    /** Whole numbers between two inclusive bounds. */
+    /** Returns the range of integers between two inclusive bounds. */
     public static ValueRange whole(long min, long max) {
         return new ValueRange(
                 "a whole number from " + min + " to " + max,
@@ -110,7 +110,7 @@ public record ValueRange(
                                 : null);
     }
 
-    /** Numbers between two inclusive bounds, which are given in decimal. */
+    /** Returns the range of numbers between two inclusive bounds, given as decimal strings. */
     public static ValueRange number(String from, String to) {
         double min = Double.parseDouble(from);
         double max = Double.parseDouble(to);
@@ -143,7 +143,7 @@ public record ValueRange(
         return GoDuration.parseNanos((String) duration);
     }
 
-    /** An unknown word counts as the first one. */
+    /** Returns a range of fixed words. An invalid stored value is read as the first word. */
     static ValueRange words(String... allowed) {
         List<String> words = List.of(allowed);
         return new ValueRange(
@@ -181,7 +181,7 @@ public record ValueRange(
         };
     }
 
-    /** Of an invalid list the valid items are kept. */
+    /** Returns a range of lists. An invalid stored list is read without its invalid items. */
     private static ValueRange list(String description, Predicate<Object> item) {
         return new ValueRange(
                 description,
@@ -193,7 +193,10 @@ public record ValueRange(
     }
 
     /**
-     * @param nearest returns a valid entry's own value, else the closest valid one or null
+     * Returns a range of JSON objects.
+     *
+     * @param nearest takes an entry and returns its value if valid, else the closest valid value or
+     *     null
      */
     private static ValueRange map(String description, BiFunction<String, Object, Object> nearest) {
         UnaryOperator<Object> repair =

@@ -1,8 +1,7 @@
 /**
- * The running cluster in PD's encodings: what is stored of it, as protobuf and JSON, becomes the
- * state of scheduling and comes out again.
+ * Codecs and validation for stored records, mainly the config record and its settings.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.cluster.StoreDirectory}. The nouns of gRPC and HTTP
- * use it; it knows none of them.
+ * <p>Start with {@link org.pdtoolkit.cluster.record.ConfigTable}, which lists every replicated
+ * setting, and {@link org.pdtoolkit.cluster.record.ConfigDocument}, which holds their values.
  */
 package org.pdtoolkit.cluster.record;

@@ -20,12 +20,14 @@ import org.pdtoolkit.wire.Refusal;
  * its settings changed, so that an invalid stored value does not block other changes.
  */
 public final class ConfigChecks {
-    /** Leaves room in the record for the limits of stores that join later. */
+    /** Size limit for the config record. Leaves room for store limits that are added later. */
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
     private ConfigChecks() {}
 
     /**
+     * Validates a change.
+     *
      * @throws Refusal if the changed settings contradict each other
      */
     public static void check(ConfigDocument before, ConfigDocument after) {
@@ -54,7 +56,7 @@ public final class ConfigChecks {
         }
     }
 
-    /** Like {@link #check}, and refuses settings that only the configuration file can set. */
+    /** Like {@link #check}, but also rejects settings that only the configuration file can set. */
     static void checkRequest(ConfigDocument before, ConfigDocument after) {
         check(before, after);
         Row<Boolean> fixed = ServerRows.ENABLE_RESOURCE_MANAGER_FALLBACK;

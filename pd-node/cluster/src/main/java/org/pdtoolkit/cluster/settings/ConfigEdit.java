@@ -26,20 +26,20 @@ public final class ConfigEdit {
     private ConfigEdit() {}
 
     /**
-     * Changes a part of a section; names that PD does not have are passed over.
+     * Applies a JSON object to a section. Unknown names are ignored, as in PD.
      *
-     * @throws BadValue a value has another form
+     * @throws BadValue if a value has the wrong JSON type
      */
-    public static ConfigDocument merge(ConfigDocument config, String section, Map<?, ?> values) {
+    static ConfigDocument merge(ConfigDocument config, String section, Map<?, ?> values) {
         return merge(config, ConfigTable.section(section), values);
     }
 
     /**
-     * Changes one setting.
+     * Sets one setting by its path.
      *
-     * @param path from the section on
-     * @throws Refusal there is no such setting
-     * @throws BadValue the value has another form
+     * @param path starts with the section
+     * @throws Refusal if there is no such setting
+     * @throws BadValue if the value has the wrong JSON type
      */
     static ConfigDocument set(ConfigDocument config, List<String> path, Object value) {
         Group group = ConfigTable.section(path.get(0));
@@ -52,14 +52,14 @@ public final class ConfigEdit {
         }
         String last = path.get(path.size() - 1);
         ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
-        // PD looks for the name only after a change that changed nothing.
+        // PD checks that the name exists only if the request changed nothing.
         if (after == config && !group.entries().containsKey(last)) {
             throw new Refusal(ConfigErrors.ITEM_UNKNOWN, last);
         }
         return after;
     }
 
-    /** As Go's decoder finds it: as it is written, or else in any case. */
+    /** Resolves a name like Go's JSON decoder: by exact match first, then ignoring case. */
     private static String known(Group group, String name) {
         return group.entries().containsKey(name)
                 ? name
@@ -104,15 +104,15 @@ public final class ConfigEdit {
     }
 
     /**
-     * A switch, which PD takes as a text.
+     * Parses a boolean that PD expects as a JSON string.
      *
-     * @throws BadValue it is something else
+     * @throws BadValue if the value is not {@code "true"} or {@code "false"}
      */
     public static boolean flag(Object json) {
         return ValueForm.SWITCH.read(json, "", "false").equals("true");
     }
 
-    /** A number is the same however it was written. */
+    /** Compares two JSON values. Numbers are compared by value, so 1 equals 1.0. */
     public static boolean same(Object old, Object read) {
         if (old instanceof Long && read instanceof Long) {
             return old.equals(read);
@@ -127,7 +127,7 @@ public final class ConfigEdit {
      *
      * @throws Refusal if a label is added to an unknown property, or is malformed
      */
-    public static ConfigDocument labelProperty(
+    static ConfigDocument labelProperty(
             ConfigDocument config, String type, String key, String value, boolean add) {
         Row<List<String>> row = ServerRows.REJECT_LEADER_LABELS;
         boolean known = type.equals(row.name());

@@ -22,11 +22,11 @@ import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Sets single settings by their names: with the section in front of it, or alone. A name alone
- * means the first setting of that name in the whole configuration.
+ * Handles {@code POST /config}, which sets individual settings by name. A name may include its
+ * section; a bare name means the first setting with that name in the whole configuration.
  *
- * <p>Source: {@code updateConfig} in PD's {@code server/api/config.go}. Other than there, all
- * settings of a request are changed, or none.
+ * <p>Source: {@code updateConfig} in PD's {@code server/api/config.go}. Unlike PD, a request with
+ * an invalid value changes nothing.
  */
 public final class ConfigItems {
     private static final Set<String> LOG_LEVELS = Set.of("debug", "info", "warn", "error", "fatal");
@@ -40,9 +40,11 @@ public final class ConfigItems {
     private final Consumer<String> logLevel;
 
     /**
-     * @param names shows a configuration in which names are looked up
-     * @param clientUrls of all members
-     * @param logLevel sets that of this node
+     * Creates the handler.
+     *
+     * @param names the configuration in which bare names are looked up
+     * @param clientUrls supplies the client URLs of all members
+     * @param logLevel sets the log level of this member
      */
     public ConfigItems(
             ReplicatedConfig config,
@@ -58,7 +60,9 @@ public final class ConfigItems {
     }
 
     /**
-     * @throws Refusal there is no such setting, or it cannot be changed
+     * Applies the JSON object of a request.
+     *
+     * @throws Refusal if a setting is unknown or cannot be changed
      */
     public CompletableFuture<Void> set(Map<String, Object> values) {
         Map<List<String>, Object> replicated = new LinkedHashMap<>();
@@ -75,7 +79,7 @@ public final class ConfigItems {
                         replicated.put(path, value);
                     }
                 });
-        // The controller has a record of its own, which is written second: refuse before either.
+        // The controller's record is written second, so validate it before the first write.
         try {
             ControllerSettings.check(ofController);
         } catch (Refusal | BadValue e) {
@@ -151,7 +155,9 @@ public final class ConfigItems {
         return List.of();
     }
 
-    /** Where a setting of that name is in a group; empty when it is not there. */
+    /**
+     * Returns the path of a setting within a group, or an empty list if the group has no such name.
+     */
     static List<String> find(String name, ConfigTable.Group group) {
         for (Map.Entry<String, ConfigTable.Entry> entry : group.entries().entrySet()) {
             if (entry.getKey().equals(name)) {
@@ -183,7 +189,7 @@ public final class ConfigItems {
         return checked(level);
     }
 
-    /** Nothing, as Go prints it. */
+    /** Returns the value for a message, with null printed as in Go. */
     private static Object shown(Object value) {
         return value == null ? "<nil>" : value;
     }
@@ -200,9 +206,9 @@ public final class ConfigItems {
     }
 
     /**
-     * Sets how much this node writes into its log.
+     * Sets the log level of this member.
      *
-     * @throws Refusal there is no such level
+     * @throws Refusal if the level is unknown
      */
     public void setLogLevel(String level) {
         logLevel.accept(checked(level));
@@ -220,7 +226,7 @@ public final class ConfigItems {
                 document = document.withClusterVersion(version(version));
                 continue;
             }
-            // Only the mode of replication has settings that are named by their whole path.
+            // Only replication-mode has nested paths. Elsewhere PD ignores the middle segments.
             document =
                     ConfigEdit.set(
                             document,
@@ -245,7 +251,10 @@ public final class ConfigItems {
         return after;
     }
 
-    /** Refuses all but auto, none and a URL with a scheme and a host, with Go's messages. */
+    /**
+     * Rejects, with Go's messages, a dashboard address that is not auto, none, or a URL with a
+     * scheme and a host.
+     */
     public static void checkDashboard(String text) {
         if (DASHBOARDS.contains(text)) {
             return;
@@ -262,7 +271,7 @@ public final class ConfigItems {
         }
     }
 
-    /** Every version will do, a lower one too. */
+    /** Sets the cluster version. Any valid version is accepted, including a lower one. */
     public CompletableFuture<Void> setClusterVersion(String text) {
         return config.change(document -> document.withClusterVersion(version(text)));
     }

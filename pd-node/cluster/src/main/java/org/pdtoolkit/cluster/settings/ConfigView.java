@@ -14,18 +14,20 @@ import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * The settings as PD shows them: all of them, whether set or not, in PD's order. Values are in the
- * form of {@link JsonTree}.
+ * Encodes settings as PD shows them: in PD's order, and with defaults for those that are not set.
+ * Values are {@link JsonTree} values.
  */
 public final class ConfigView {
     static final String LABEL_PROPERTY = "label-property";
 
-    /** So many keys count as a MiB where the setting for keys is 0. */
+    /**
+     * Keys per MiB of {@code max-merge-region-size}, used when {@code max-merge-region-keys} is 0.
+     */
     private static final long KEYS_PER_MIB = 10_000;
 
     private ConfigView() {}
 
-    /** The section {@code schedule}, with what an unset number of keys stands for. */
+    /** Returns the {@code schedule} section, with the effective {@code max-merge-region-keys}. */
     public static Map<String, Object> schedule(ConfigDocument config) {
         Map<String, Object> shown = section(config, "schedule");
         if (config.get(ScheduleRows.MAX_MERGE_REGION_KEYS) == 0) {
@@ -36,9 +38,7 @@ public final class ConfigView {
         return shown;
     }
 
-    /**
-     * @param name of a section of {@link ConfigTable}
-     */
+    /** Returns a section of {@link ConfigTable}. */
     public static Map<String, Object> section(ConfigDocument config, String name) {
         return shown(ConfigTable.section(name), config);
     }
@@ -58,7 +58,7 @@ public final class ConfigView {
         return shown;
     }
 
-    /** Stores with certain labels that are treated in a certain way, by the name of that way. */
+    /** Returns the labels of each label property, such as {@code reject-leader}. */
     public static Map<String, Object> labelProperties(ConfigDocument config) {
         Map<String, Object> shown = new TreeMap<>();
         if (config.section(LABEL_PROPERTY) instanceof Map<?, ?> properties) {

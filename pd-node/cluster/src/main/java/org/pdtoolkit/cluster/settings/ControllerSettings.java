@@ -14,20 +14,21 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * How TiDB servers count requests against their resource groups. They read the record and follow
- * it.
+ * Reads and writes the configuration of the resource controller, which determines how TiDB servers
+ * charge requests to resource groups. TiDB watches the record.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue} or {@link
  * PlacementException}.
  */
 public final class ControllerSettings {
-    /** Where clients find them. */
-    public static final Bytes KEY = Bytes.utf8("resource_group/controller");
+    /** The key that clients watch. */
+    public static final Bytes KEY = KeyPath.RESOURCE_CONTROLLER;
 
     public static final String SECTION = "controller";
 
@@ -39,12 +40,12 @@ public final class ControllerSettings {
         this.kv = kv;
     }
 
-    /** Those of a new cluster, in the form of {@link JsonTree}. */
+    /** Returns the default settings as a {@link JsonTree} value. */
     public static Map<String, Object> standard() {
         return ConfigView.section(ConfigDocument.EMPTY, SECTION);
     }
 
-    /** As they are now. */
+    /** Returns the current settings as a {@link JsonTree} value. */
     public CompletableFuture<Map<String, Object>> read() {
         return stored().thenApply(pair -> ConfigView.section(document(pair), SECTION));
     }
@@ -60,9 +61,9 @@ public final class ControllerSettings {
     }
 
     /**
-     * The one name that is left of a path.
+     * Returns the last segment of a path, which must name a top-level controller setting.
      *
-     * @throws Refusal it names a part of a setting
+     * @throws Refusal if the name is unknown or nested
      */
     static String topLevel(List<String> path) {
         String name = path.get(path.size() - 1);
@@ -76,7 +77,7 @@ public final class ControllerSettings {
         return name;
     }
 
-    /** Changes settings, each by its own name alone. */
+    /** Sets settings by their bare names. Retries if the record changes concurrently. */
     public CompletableFuture<Void> set(Map<String, Object> values) {
         return set(values, ATTEMPTS);
     }

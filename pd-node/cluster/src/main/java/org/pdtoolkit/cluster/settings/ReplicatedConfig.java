@@ -24,6 +24,7 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -37,8 +38,8 @@ import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * The values of the replicated settings. They can be read on every member, and set before the
- * cluster has a store.
+ * Reads and changes the replicated settings. Every member can read them, and they can be changed
+ * before the cluster is bootstrapped.
  *
  * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue}, {@link
  * RuleRefused} or {@link PlacementException}.
@@ -64,17 +65,17 @@ public final class ReplicatedConfig {
         Records records = cluster.records();
         if (!records.paths().isEmpty()) {
             return CompletableFuture.completedFuture(
-                    expanded(ConfigDocument.of(records), records.under(Records.STORES)));
+                    expanded(ConfigDocument.of(records), records.under(KeyPath.STORES)));
         }
-        Bytes prefix = kv.key(Records.STORES);
-        return kv.read(Op.Range.of(kv.key(Records.CONFIG)))
+        Bytes prefix = kv.key(KeyPath.STORES);
+        return kv.read(Op.Range.of(kv.key(KeyPath.CONFIG)))
                 .thenCombine(
                         kv.read(Op.Range.of(KeyRange.prefix(prefix))),
                         (config, found) -> {
                             Map<String, Bytes> stores = new HashMap<>();
                             for (KeyValue pair : found.pairs()) {
                                 stores.put(
-                                        Records.STORES
+                                        KeyPath.STORES
                                                 + pair.key().toUtf8().substring(prefix.size()),
                                         pair.value());
                             }
@@ -91,11 +92,32 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * Changes settings, all at once or none. They are checked as PD does it.
+     * Applies the values of a request to one section, all or none. Unknown names are ignored.
      *
-     * @param edit may throw what the future then fails with
+     * @param values the request's JSON object
+     * @throws Refusal if one of the settings has a temporary value
      */
-    public CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit) {
+    public CompletableFuture<Void> merge(String section, Map<?, ?> values) {
+        for (Object name : values.keySet()) {
+            if (section.equals("schedule") && isTemporary("schedule." + name)) {
+                throw new Refusal(ConfigErrors.TEMPORARY_LIVES, "schedule." + name);
+            }
+        }
+        return change(document -> ConfigEdit.merge(document, section, values));
+    }
+
+    /** Adds a label to a label property such as {@code reject-leader}, or removes it. */
+    public CompletableFuture<Void> setLabelProperty(
+            String type, String key, String value, boolean add) {
+        return change(document -> ConfigEdit.labelProperty(document, type, key, value, add));
+    }
+
+    /**
+     * Edits the settings atomically, and validates the result as PD does.
+     *
+     * @param edit an exception that it throws fails the future
+     */
+    CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit) {
         return change(edit, ATTEMPTS);
     }
 
@@ -123,7 +145,7 @@ public final class ReplicatedConfig {
         }
         ConfigChecks.checkRequest(before, after);
         Change.Writes writes =
-                new Change.Writes().put(Records.CONFIG, keepLimits(before, after, state).encode());
+                new Change.Writes().put(KeyPath.CONFIG, keepLimits(before, after, state).encode());
         Settings old = before.settings();
         Settings next = after.settings();
         if (old.on(Setting.ENABLE_PLACEMENT_RULES) && !next.on(Setting.ENABLE_PLACEMENT_RULES)) {
@@ -160,7 +182,10 @@ public final class ReplicatedConfig {
         }
     }
 
-    /** The standard rule says the same as the settings, unless somebody has changed it. */
+    /**
+     * Updates the default placement rule to match new replication settings. Rejects the change if
+     * the rule was edited and no longer matches the old settings.
+     */
     private void changeRule(Settings old, Settings next, RuleSet rules, Change.Writes writes) {
         Rule before = RuleSet.standardRule(old);
         Rule after = RuleSet.standardRule(next);
@@ -188,13 +213,13 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * While there is no cluster, nothing follows the settings: they are only stored.
+     * Writes the config record directly, because scheduling does not run before bootstrap.
      *
-     * @param reason why not in the ordinary way
+     * @param reason thrown if the replication settings change or no attempts are left
      */
     private CompletableFuture<Void> changeAlone(
             UnaryOperator<ConfigDocument> edit, int attempts, PlacementException reason) {
-        Bytes key = kv.key(Records.CONFIG);
+        Bytes key = kv.key(KeyPath.CONFIG);
         return kv.read(Op.Range.of(key))
                 .thenCompose(
                         found -> {
@@ -216,7 +241,7 @@ public final class ReplicatedConfig {
                                                     List.of(
                                                             Compare.modRevision(key, seen),
                                                             Compare.absent(
-                                                                    kv.key(Records.CLUSTER))),
+                                                                    kv.key(KeyPath.CLUSTER))),
                                                     List.of(Op.Put.of(key, after.encode()))))
                                     .thenApply(result -> result.succeeded());
                         })
@@ -228,17 +253,17 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * Sets values of scheduling for a time.
+     * Sets temporary values for scheduling settings.
      *
-     * @param values by path
-     * @param seconds 0: they end now
+     * @param values by dotted path
+     * @param seconds the TTL; 0 deletes the temporary values
      */
     public CompletableFuture<Void> changeFor(Map<?, ?> values, long seconds) {
         return cluster.change(state -> temporary.set(cluster.records(), values, seconds));
     }
 
-    /** Whether a value that was set for a time stands in the way of a lasting one. */
-    public boolean isTemporary(String path) {
+    /** Returns whether the setting has a temporary value, which blocks a permanent change. */
+    boolean isTemporary(String path) {
         return temporary.holds(cluster.records(), path);
     }
 }

@@ -20,6 +20,7 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -28,14 +29,13 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Settings that hold for a time only: backup and import tools slow scheduling down with them, and
- * need not clean up if they die. They are stored apart, so that the lasting values stay as they
- * are.
+ * Settings with a TTL. Backup and import tools use them to slow scheduling down, and need not clean
+ * up if they crash. They have their own record, so the permanent values are unchanged.
  *
  * <p>Source: {@code SaveTTLConfig} in PD's {@code server/server.go}.
  */
 public final class TemporarySettings implements RecordReader {
-    private static final String PATH = "config_ttl";
+    private static final String PATH = KeyPath.CONFIG_TTL;
     private static final String VALUE = "value";
     private static final String UNTIL = "until";
     private static final Pattern NUMBER =
@@ -64,16 +64,35 @@ public final class TemporarySettings implements RecordReader {
 
     private final LongSupplier unixMillis;
 
+    /**
+     * One entry of the stored record.
+     *
+     * @param value the JSON value, which may be invalid
+     * @param until the expiry time in Unix milliseconds
+     */
+    private record Entry(Object value, long until) {
+        static Entry fromJson(Map<?, ?> json) {
+            return new Entry(json.get(VALUE), json.get(UNTIL) instanceof Long until ? until : 0);
+        }
+
+        Map<String, Object> toJson() {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put(VALUE, value);
+            json.put(UNTIL, until);
+            return json;
+        }
+    }
+
     public TemporarySettings(LongSupplier unixMillis) {
         this.unixMillis = unixMillis;
     }
 
     @Override
     public List<String> paths() {
-        return List.of(Records.CONFIG, PATH);
+        return List.of(KeyPath.CONFIG, PATH);
     }
 
-    /** To be called after the reader of the lasting settings. */
+    /** Overrides the permanent settings, so this reader must run after {@code ConfigRecords}. */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Settings settings = ConfigDocument.of(records).settings();
@@ -118,30 +137,30 @@ public final class TemporarySettings implements RecordReader {
                 .forEach(
                         (path, entry) -> {
                             Setting setting = Setting.of(path).orElse(null);
-                            if (setting != null && until(entry) > unixMillis.getAsLong()) {
-                                value(setting, entry.get(VALUE))
+                            if (setting != null && entry.until() > unixMillis.getAsLong()) {
+                                value(setting, entry.value())
                                         .ifPresent(value -> living.put(setting, value));
                             }
                         });
         return living;
     }
 
-    /** Whether a temporary value lives; the path begins with {@code schedule.}. */
+    /** Returns whether the setting at this dotted path has an unexpired temporary value. */
     boolean holds(Records records, String path) {
-        Map<?, ?> entry = stored(records).get(path);
-        return entry != null && until(entry) > unixMillis.getAsLong();
+        Entry entry = stored(records).get(path);
+        return entry != null && entry.until() > unixMillis.getAsLong();
     }
 
     /**
-     * What to write to set values for a time.
+     * Returns the change that sets temporary values.
      *
-     * @param values by path
-     * @param seconds 0: they end now
-     * @throws Refusal if a setting cannot be set for a time, or a value is out of range
+     * @param values by dotted path
+     * @param seconds the TTL; 0 deletes the temporary values
+     * @throws Refusal if a setting does not support a TTL, or a value is out of range
      */
     Change<Void> set(Records records, Map<?, ?> values, long seconds) {
         SECONDS.check("ttlSecond", seconds);
-        Map<String, Map<?, ?>> stored = stored(records);
+        Map<String, Entry> stored = stored(records);
         for (Map.Entry<?, ?> given : values.entrySet()) {
             String path = (String) given.getKey();
             Setting setting = Setting.of(path).filter(SUPPORTED::contains).orElse(null);
@@ -151,52 +170,48 @@ public final class TemporarySettings implements RecordReader {
             if (seconds == 0) {
                 stored.remove(path);
             } else {
-                Map<String, Object> entry = new LinkedHashMap<>();
-                entry.put(VALUE, checked(setting, given.getValue()));
-                entry.put(UNTIL, unixMillis.getAsLong() + seconds * 1_000);
-                stored.put(path, entry);
+                long until = unixMillis.getAsLong() + seconds * 1_000;
+                stored.put(path, new Entry(checked(setting, given.getValue()), until));
             }
         }
         return written(stored);
     }
 
-    /** Takes away what has run out. To be called every few seconds. */
+    /** Deletes expired values. Call every few seconds. */
     public CompletableFuture<Void> clean(PdScheduling cluster) {
         long now = unixMillis.getAsLong();
-        if (stored(cluster.records()).values().stream().allMatch(entry -> until(entry) > now)) {
+        if (stored(cluster.records()).values().stream().allMatch(entry -> entry.until() > now)) {
             return CompletableFuture.completedFuture(null);
         }
         return cluster.change(
                 state -> {
-                    Map<String, Map<?, ?>> left = stored(cluster.records());
-                    left.values().removeIf(entry -> until(entry) <= now);
+                    Map<String, Entry> left = stored(cluster.records());
+                    left.values().removeIf(entry -> entry.until() <= now);
                     return written(left);
                 });
     }
 
-    private static Change<Void> written(Map<String, Map<?, ?>> stored) {
+    private static Change<Void> written(Map<String, Entry> stored) {
+        Map<String, Object> json = new TreeMap<>();
+        stored.forEach((path, entry) -> json.put(path, entry.toJson()));
         Change.Writes writes = new Change.Writes();
         return stored.isEmpty()
                 ? writes.delete(PATH).answer(null)
-                : writes.put(PATH, JsonTree.encode(stored)).answer(null);
+                : writes.put(PATH, JsonTree.encode(json)).answer(null);
     }
 
-    private static Map<String, Map<?, ?>> stored(Records records) {
-        Map<String, Map<?, ?>> entries = new TreeMap<>();
+    private static Map<String, Entry> stored(Records records) {
+        Map<String, Entry> entries = new TreeMap<>();
         Bytes record = records.get(PATH);
         if (record != null && SalvagedJson.parse(record).value() instanceof Map<?, ?> all) {
             all.forEach(
                     (path, entry) -> {
                         if (entry instanceof Map<?, ?> fields) {
-                            entries.put((String) path, fields);
+                            entries.put((String) path, Entry.fromJson(fields));
                         }
                     });
         }
         return entries;
-    }
-
-    private static long until(Map<?, ?> entry) {
-        return entry.get(UNTIL) instanceof Long until ? until : 0;
     }
 
     /** Returns the value as it is stored: a string, as in PD. */
@@ -206,7 +221,10 @@ public final class TemporarySettings implements RecordReader {
         return value.toString();
     }
 
-    /** A stored value that is invalid is skipped, so the permanent value stays in effect. */
+    /**
+     * Parses a stored value. Returns empty if it is invalid, so the permanent value stays in
+     * effect.
+     */
     private static Optional<Object> value(Setting setting, Object stored) {
         return Optional.ofNullable(parsed(setting, stored))
                 .filter(json -> SUPPORTED.contains(setting))

@@ -1,8 +1,8 @@
 /**
- * The replicated settings as PD shows them and lets clients change them.
+ * Validates and applies changes to the replicated settings, and encodes the settings as PD shows
+ * them.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.cluster.ConfigTable}, which has a row for each, then
- * {@link org.pdtoolkit.server.pd.settings.ReplicatedConfig}, which keeps their values. Knows no
- * adapter.
+ * <p>Start with {@link org.pdtoolkit.cluster.settings.ReplicatedConfig}. The settings themselves
+ * are declared in {@link org.pdtoolkit.cluster.record.ConfigTable}.
  */
 package org.pdtoolkit.cluster.settings;

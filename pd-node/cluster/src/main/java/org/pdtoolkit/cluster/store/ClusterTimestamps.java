@@ -9,6 +9,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.KeptRecords;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
@@ -21,10 +22,10 @@ import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Two timestamps that belong to the cluster as a whole: up to which every store has resolved its
- * transactions, and the external one, up to which readers from outside may look.
+ * Tracks two cluster-wide timestamps: the min resolved TS, below which every store has resolved its
+ * transactions, and the external timestamp, up to which external readers may read.
  *
- * <p>Neither means anything before the cluster is complete; both then read as the largest number.
+ * <p>Both read as {@link #NONE} until the cluster is initialized.
  *
  * <p>Source: {@code isInitialized}, {@code CheckAndUpdateMinResolvedTS} and {@code SetExternalTS}
  * in PD's {@code server/cluster/cluster.go} and {@code server/server.go}.
@@ -32,7 +33,7 @@ import org.pdtoolkit.wire.Refusal;
  * <p>Thread: any; never blocks. Timestamps are unsigned.
  */
 public final class ClusterTimestamps {
-    /** The largest timestamp: there is none yet. */
+    /** The largest unsigned timestamp, which means that no value is available. */
     public static final long NONE = -1;
 
     private final PdScheduling cluster;
@@ -42,34 +43,66 @@ public final class ClusterTimestamps {
         this.cluster = cluster;
     }
 
-    /** Remembers what a store has resolved. */
+    /** Records the resolved TS that a store reported. */
     public void resolved(long storeId, long timestamp) {
         resolved.put(storeId, timestamp);
     }
 
-    /** Forgets what stores have reported: this member does not lead any more. */
+    /** Discards the stores' reports. Called when this member loses the leadership. */
     public void forget() {
         resolved.clear();
     }
 
-    /** The smallest timestamp of all stores as it was saved last. */
+    /**
+     * A min resolved TS.
+     *
+     * @param byStore the timestamp of each store, {@link #NONE} for a store that is unknown, leads
+     *     no region or is a TiFlash store; empty unless requested
+     */
+    public record MinResolved(
+            long timestamp, Map<Long, Long> byStore, long persistIntervalMillis) {}
+
+    /** Returns the persisted min resolved TS of the cluster. */
     public CompletableFuture<Long> minResolved() {
-        return cluster.ask(state -> complete(state) ? stored(KeptRecords.MIN_RESOLVED) : NONE);
+        return cluster.ask(this::persisted);
     }
 
-    /** What one store has resolved; {@link #NONE} if it does not count. */
-    public CompletableFuture<Long> minResolved(long storeId) {
-        return cluster.ask(state -> minResolved(state, storeId));
-    }
-
-    /** The same of several stores. */
-    public CompletableFuture<Map<Long, Long>> minResolved(List<Long> storeIds) {
+    /** Returns the persisted min resolved TS of the cluster, optionally with that of each store. */
+    public CompletableFuture<MinResolved> ofCluster(boolean withStores) {
         return cluster.ask(
                 state -> {
-                    Map<Long, Long> all = new HashMap<>();
-                    storeIds.forEach(id -> all.put(id, minResolved(state, id)));
-                    return all;
+                    List<Long> ids =
+                            withStores
+                                    ? state.cluster().stores().all().stream()
+                                            .map(Store::id)
+                                            .toList()
+                                    : List.of();
+                    return new MinResolved(persisted(state), byStore(state, ids), interval(state));
                 });
+    }
+
+    /** Returns the resolved TS of each of the stores, and the minimum of those. */
+    public CompletableFuture<MinResolved> ofStores(List<Long> storeIds) {
+        return cluster.ask(
+                state -> {
+                    Map<Long, Long> byStore = byStore(state, storeIds);
+                    long min = byStore.values().stream().min(Long::compareUnsigned).orElse(NONE);
+                    return new MinResolved(min, byStore, interval(state));
+                });
+    }
+
+    private long persisted(Scheduling state) {
+        return complete(state) ? stored(KeyPath.MIN_RESOLVED_TS) : NONE;
+    }
+
+    private static long interval(Scheduling state) {
+        return state.cluster().settings().millis(Setting.MIN_RESOLVED_TS_PERSISTENCE_INTERVAL);
+    }
+
+    private Map<Long, Long> byStore(Scheduling state, List<Long> storeIds) {
+        Map<Long, Long> all = new HashMap<>();
+        storeIds.forEach(id -> all.put(id, minResolved(state, id)));
+        return all;
     }
 
     private long minResolved(Scheduling state, long storeId) {
@@ -79,7 +112,7 @@ public final class ClusterTimestamps {
                 : NONE;
     }
 
-    /** Saves the smallest timestamp if it has grown; to be called about once a second. */
+    /** Persists the min resolved TS if it has increased. Call about once a second. */
     public CompletableFuture<Void> save() {
         return cluster.change(
                 state -> {
@@ -91,14 +124,16 @@ public final class ClusterTimestamps {
                         }
                     }
                     boolean grown =
-                            Long.compareUnsigned(smallest, stored(KeptRecords.MIN_RESOLVED)) > 0;
+                            Long.compareUnsigned(smallest, stored(KeyPath.MIN_RESOLVED_TS)) > 0;
                     return smallest == NONE || !grown || !complete(state)
                             ? Change.none(null)
-                            : written(KeptRecords.MIN_RESOLVED, smallest);
+                            : written(KeyPath.MIN_RESOLVED_TS, smallest);
                 });
     }
 
-    /** Only stores that lead regions resolve anything, and TiFlash does not report it. */
+    /**
+     * Returns whether the store has a resolved TS: it must lead regions and must not be TiFlash.
+     */
     private static boolean counts(Scheduling state, Store store) {
         return resolves(store) && state.cluster().regions().on(store.id()).count(Part.LEADER) > 0;
     }
@@ -108,8 +143,9 @@ public final class ClusterTimestamps {
     }
 
     /**
-     * Returns whether the store counts, or may lead regions that this leader has not heard from.
-     * The saved timestamp never decreases, so it must not pass such a store.
+     * Returns whether the store leads regions, or may lead regions that have not yet sent a
+     * heartbeat to this leader. The persisted timestamp never decreases, so it must not pass the
+     * resolved TS of such a store.
      */
     private static boolean mayLead(Scheduling state, Store store) {
         StoreRegions regions = state.cluster().regions().on(store.id());
@@ -125,13 +161,13 @@ public final class ClusterTimestamps {
     }
 
     private long external(Scheduling state) {
-        return complete(state) ? stored(KeptRecords.EXTERNAL) : NONE;
+        return complete(state) ? stored(KeyPath.EXTERNAL_TIMESTAMP) : NONE;
     }
 
     /**
-     * Moves the external timestamp forward.
+     * Advances the external timestamp.
      *
-     * @param global a timestamp of now, which it must not pass
+     * @param global the current global timestamp, which the external one must not exceed
      */
     public CompletableFuture<Void> external(long timestamp, long global) {
         if (Long.compareUnsigned(timestamp, global) > 0) {
@@ -142,7 +178,7 @@ public final class ClusterTimestamps {
                     if (Long.compareUnsigned(timestamp, external(state)) <= 0) {
                         throw new Refusal(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
                     }
-                    return written(KeptRecords.EXTERNAL, timestamp);
+                    return written(KeyPath.EXTERNAL_TIMESTAMP, timestamp);
                 });
     }
 
@@ -156,7 +192,10 @@ public final class ClusterTimestamps {
         return KeptRecords.timestamp(cluster.records(), path);
     }
 
-    /** Whether there are several regions, or the only one has all its replicas. */
+    /**
+     * Returns whether the cluster is initialized: it has several regions, or its only region has
+     * all its replicas.
+     */
     private static boolean complete(Scheduling state) {
         Cluster cluster = state.cluster();
         if (cluster.regions().size() > 1) {

@@ -10,11 +10,14 @@ import org.pdtoolkit.wire.pdpb.ForceLeader;
 import org.pdtoolkit.wire.pdpb.StoreReport;
 import org.pdtoolkit.wire.raft_serverpb.RaftLocalState;
 
-/** Reports and plans of unsafe recovery as they travel in store heartbeats. */
+/**
+ * Converts the reports and plans of unsafe recovery from and to the protobuf messages in store
+ * heartbeats.
+ */
 final class RecoveryMessages {
     private RecoveryMessages() {}
 
-    /** All peers of a store. */
+    /** Returns one report for each peer on the store. */
     static List<PeerReport> reports(long storeId, StoreReport message) {
         List<PeerReport> reports = new ArrayList<>(message.getPeerReportsCount());
         for (org.pdtoolkit.wire.pdpb.PeerReport peer : message.getPeerReportsList()) {

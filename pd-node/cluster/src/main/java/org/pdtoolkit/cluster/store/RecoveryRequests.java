@@ -8,7 +8,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.recovery.RecoveryRefused;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
@@ -22,8 +22,8 @@ import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
- * How people steer unsafe recovery. The stores that are given up are removed for good first, and
- * that is durable: none of them may come back into what goes on without it.
+ * Starts, aborts and shows unsafe recovery. The failed stores are persisted as Tombstone before
+ * recovery starts, so that they cannot rejoin regions that continued without them.
  *
  * <p>Thread: any; never blocks.
  */
@@ -35,7 +35,10 @@ public final class RecoveryRequests {
     private final LongSupplier unixNanos;
 
     /**
-     * @param unixNanos wall clock: numbers rounds, so that they grow from leader to leader
+     * Creates the request handler.
+     *
+     * @param unixNanos the wall clock, from which step numbers start so that they increase across
+     *     leaders
      */
     public RecoveryRequests(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
         this.cluster = cluster;
@@ -43,7 +46,7 @@ public final class RecoveryRequests {
         this.unixNanos = unixNanos;
     }
 
-    /** Begins a recovery. */
+    /** Starts a recovery. */
     public CompletableFuture<Void> start(Request request) {
         return cluster.change(state -> decided(state, request));
     }
@@ -57,27 +60,27 @@ public final class RecoveryRequests {
                             .setState(StoreState.Tombstone)
                             .setNodeState(NodeState.Removed)
                             .build();
-            writes.put(Records.store(id), Bytes.wrap(gone.toByteArray()));
+            writes.put(KeyPath.storePath(id), Bytes.wrap(gone.toByteArray()));
         }
         return writes.then(
                 then -> {
                     refusing(() -> then.recovery().start(request, unixNanos.getAsLong()));
-                    LOG.warn("unsafe recovery begins without stores {}", request.lostStores());
+                    LOG.warn("unsafe recovery started; failed stores: {}", request.lostStores());
                     return null;
                 });
     }
 
-    /** Ends it early; fails when there is none. */
+    /** Aborts the running recovery. Fails if none is running. */
     public CompletableFuture<Void> abort() {
         return cluster.ask(
                 state -> {
                     refusing(state.recovery()::abort);
-                    LOG.warn("unsafe recovery is aborted");
+                    LOG.warn("unsafe recovery was aborted");
                     return null;
                 });
     }
 
-    /** What has happened; empty when there was no recovery. */
+    /** Returns the events of the current or last recovery; empty if there was none. */
     public CompletableFuture<List<Event>> show() {
         return cluster.ask(state -> state.recovery().show());
     }
@@ -97,7 +100,7 @@ public final class RecoveryRequests {
         }
     }
 
-    /** Logs what a heartbeat has moved on. Thread: "regions". */
+    /** Logs the events after the first {@code known} ones. Thread: "regions". */
     static void log(UnsafeRecovery recovery, int known) {
         List<Event> events = recovery.events();
         for (Event event : events.subList(Math.min(known, events.size()), events.size())) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -14,7 +15,7 @@ import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.option.Setting;
@@ -27,14 +28,13 @@ import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
- * What people decide about stores: whether they stay, what they are labelled, and how much they are
- * given. Every method decides for {@link PdScheduling#change} and throws a {@link Refusal} if that
- * cannot be.
+ * Administrative changes to stores: removal, labels, weights and limits. A future fails with a
+ * {@link Refusal} if the change is not allowed.
  *
  * <p>Source: {@code RemoveStore}, {@code UpStore} and their neighbours in PD's {@code
  * server/cluster/cluster.go}.
  *
- * <p>Thread: "regions".
+ * <p>Thread: any; never blocks.
  */
 public final class StoreChanges {
 
@@ -43,7 +43,7 @@ public final class StoreChanges {
     private final PdScheduling cluster;
     private final StoreDirectory stores;
 
-    /** Of stores that are being removed: what they had before, in case they stay after all. */
+    /** The limits that Offline stores had before, restored if their removal is cancelled. */
     private final Map<Long, StoreLimit> limitsBefore = new ConcurrentHashMap<>();
 
     public StoreChanges(PdScheduling cluster, StoreDirectory stores) {
@@ -60,11 +60,15 @@ public final class StoreChanges {
     }
 
     /**
-     * Has all peers moved away; then the store is removed by itself.
+     * Sets a store Offline. Its peers are moved away, and it then becomes Tombstone.
      *
-     * @param destroyed its data are gone: nothing is asked about the other stores
+     * @param destroyed the store's data is lost; skips the check that enough stores remain
      */
-    public Change<Void> remove(Scheduling state, long id, boolean destroyed) {
+    public CompletableFuture<Void> remove(long id, boolean destroyed) {
+        return cluster.change(state -> remove(state, id, destroyed));
+    }
+
+    private Change<Void> remove(Scheduling state, long id, boolean destroyed) {
         Store store = present(id);
         boolean offline = store.getState() == StoreState.Offline;
         if (offline && store.getPhysicallyDestroyed() == destroyed) {
@@ -99,7 +103,7 @@ public final class StoreChanges {
                         .toList();
         return configWrites(
                         config, limits.with(all, one -> one.id() == id ? limit : limits.of(one)))
-                .put(Records.store(id), Bytes.wrap(store.toByteArray()))
+                .put(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()))
                 .answer(null);
     }
 
@@ -118,7 +122,9 @@ public final class StoreChanges {
         }
     }
 
-    /** Whether the others can hold all replicas, and one of them a leader. */
+    /**
+     * Checks that the other stores can hold all replicas, and that at least one accepts leaders.
+     */
     private void checkOthers(Scheduling state, long id) {
         org.pdtoolkit.schedule.store.Store leaving = state.cluster().stores().get(id);
         if (leaving.info().tiflash()) {
@@ -142,8 +148,12 @@ public final class StoreChanges {
         }
     }
 
-    /** Takes the removal back. */
-    public Change<Void> keep(long id) {
+    /** Sets an Offline store Up again, and restores its limit. */
+    public CompletableFuture<Void> cancelRemoval(long id) {
+        return cluster.change(state -> up(id));
+    }
+
+    private Change<Void> up(long id) {
         Store store = present(id);
         refuseIfGone(store);
         if (store.getState() == StoreState.Up) {
@@ -156,11 +166,15 @@ public final class StoreChanges {
     }
 
     /**
-     * Sets labels; an empty value takes one away.
+     * Sets labels; an empty value deletes a label.
      *
-     * @param only whether all others go, but for those that the store itself sets
+     * @param replace whether to delete all other labels except {@code engine}
      */
-    public Change<Void> label(Scheduling state, long id, Map<String, String> set, boolean only) {
+    public CompletableFuture<Void> setLabels(long id, Map<String, String> labels, boolean replace) {
+        return cluster.change(state -> label(state, id, labels, replace));
+    }
+
+    private Change<Void> label(Scheduling state, long id, Map<String, String> set, boolean only) {
         List<StoreLabel> added = new ArrayList<>();
         set.forEach(
                 (key, value) ->
@@ -187,7 +201,12 @@ public final class StoreChanges {
         return save(changed, limitOf(store));
     }
 
-    public Change<Void> unlabel(Scheduling state, long id, String key) {
+    /** Deletes a label; fails if the store does not have it. */
+    public CompletableFuture<Void> deleteLabel(long id, String key) {
+        return cluster.change(state -> unlabel(state, id, key));
+    }
+
+    private Change<Void> unlabel(Scheduling state, long id, String key) {
         Store store = known(id);
         List<StoreLabel> left =
                 store.getLabelsList().stream()
@@ -199,22 +218,27 @@ public final class StoreChanges {
         return labelled(state, store, left);
     }
 
-    /** Sets what the store's share of leaders and of data is multiplied with. */
-    public Change<Void> weigh(long id, double leaders, double regions) {
-        exists(id);
+    /** Sets the weights that scale the store's share of leaders and of regions. */
+    public CompletableFuture<Void> setWeights(long id, double leaders, double regions) {
+        return cluster.change(state -> weigh(id, leaders, regions));
+    }
+
+    private Change<Void> weigh(long id, double leaders, double regions) {
+        checkExists(id);
         return new Change.Writes()
-                .put(StoreRecords.weight(id, true), Bytes.utf8(String.valueOf(leaders)))
-                .put(StoreRecords.weight(id, false), Bytes.utf8(String.valueOf(regions)))
+                .put(KeyPath.storeWeightPath(id, true), Bytes.utf8(String.valueOf(leaders)))
+                .put(KeyPath.storeWeightPath(id, false), Bytes.utf8(String.valueOf(regions)))
                 .answer(null);
     }
 
-    private void exists(long id) {
+    /** Throws a {@link Refusal} if the store is unknown. */
+    public void checkExists(long id) {
         if (!stores.knows(id)) {
             throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
         }
     }
 
-    /** New limits; a null one stays as it is. */
+    /** Limits to set, in peers per minute. A null component keeps its current value. */
     public record NewLimit(Double addPeer, Double removePeer) {
         private StoreLimit instead(StoreLimit old) {
             return new StoreLimit(
@@ -223,14 +247,34 @@ public final class StoreChanges {
         }
     }
 
-    /** Limits one store. */
-    public Change<Void> limit(long id, NewLimit limit) {
-        exists(id);
-        return limited(List.of(id), limit);
+    /**
+     * Checks that rate limits are in use.
+     *
+     * @param attempt "get" or "set", for the error message
+     * @throws Refusal if {@code store-limit-version} is not v1
+     */
+    public void checkLimitVersion(String attempt) {
+        String version = ConfigDocument.of(cluster.records()).get(ScheduleRows.STORE_LIMIT_VERSION);
+        if (!version.equals("v1")) {
+            throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
+        }
     }
 
-    /** Limits the stores that have one of the labels. */
-    public Change<Void> limit(Map<String, String> labels, NewLimit limit) {
+    /** Sets the limit of one store. */
+    public CompletableFuture<Void> setLimit(long id, NewLimit limit) {
+        return cluster.change(
+                state -> {
+                    checkExists(id);
+                    return limited(List.of(id), limit);
+                });
+    }
+
+    /** Sets the limit of the stores that have at least one of the labels. */
+    public CompletableFuture<Void> setLimits(Map<String, String> labels, NewLimit limit) {
+        return cluster.change(state -> limit(labels, limit));
+    }
+
+    private Change<Void> limit(Map<String, String> labels, NewLimit limit) {
         List<Long> ids = new ArrayList<>();
         for (Store store : stores.all()) {
             boolean labelled =
@@ -261,11 +305,15 @@ public final class StoreChanges {
 
     private static Change.Writes configWrites(ConfigDocument before, ConfigDocument after) {
         Change.Writes writes = new Change.Writes();
-        return after == before ? writes : writes.put(Records.CONFIG, after.encode());
+        return after == before ? writes : writes.put(KeyPath.CONFIG, after.encode());
     }
 
     /** Sets the limit of all stores, and the default for stores that join later. */
-    public Change<Void> limitAll(NewLimit limit) {
+    public CompletableFuture<Void> setAllLimits(NewLimit limit) {
+        return cluster.change(state -> limitAll(limit));
+    }
+
+    private Change<Void> limitAll(NewLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         StoreLimitConfig before = new StoreLimitConfig(config);
         StoreLimit byDefault = limit.instead(before.defaultLimit());
@@ -284,7 +332,7 @@ public final class StoreChanges {
                 .answer(null);
     }
 
-    /** Returns the limits by store id. Thread: any. */
+    /** Returns the limits by store id. */
     public Map<Long, StoreLimit> limits(boolean includeTombstones) {
         ConfigDocument config =
                 new StoreLimitConfig(ConfigDocument.of(cluster.records()))
@@ -295,8 +343,12 @@ public final class StoreChanges {
         return limits;
     }
 
-    /** Deletes the tombstones that are proven to hold no peers, see {@link DrainCheck}. */
-    public Change<Void> forgetRemoved(Scheduling state) {
+    /** Deletes the Tombstone stores that are proven to hold no peers; see {@link DrainCheck}. */
+    public CompletableFuture<Void> removeTombstones() {
+        return cluster.change(this::removeTombstones);
+    }
+
+    private Change<Void> removeTombstones(Scheduling state) {
         Map<Long, StoreLimit> forgotten = new HashMap<>();
         List<String> left = new ArrayList<>();
         DrainCheck drain = new DrainCheck(state.cluster());

@@ -9,8 +9,8 @@ import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.units.ByteSize;
 
 /**
- * TiKV's configuration in JSON, reduced to the fields that PD keeps in the {@code store} section of
- * its own configuration. A store's response and the stored section pass the same parser.
+ * Parses TiKV's JSON configuration into the fields that PD keeps in the {@code store} section of
+ * its own configuration. The same parser reads a store's response and the stored section.
  */
 public final class StoreConfigJson {
     /** Name of the section in the config record. */
@@ -26,7 +26,9 @@ public final class StoreConfigJson {
     private static final String STORAGE = "storage";
     private static final String ENGINE = "engine";
 
-    /** 1 PiB, or as many keys. Far above any region, and safe to add and multiply. */
+    /**
+     * Upper bound for sizes (1 PiB) and key counts. Far above any region, and safe from overflow.
+     */
     private static final long AMOUNT_MAX = 1L << 50;
 
     private static final int STRING_LENGTH_MAX = 32;
@@ -39,7 +41,7 @@ public final class StoreConfigJson {
      *
      * @throws IllegalArgumentException if a field has the wrong type
      */
-    public static Map<String, Object> section(Object json) {
+    static Map<String, Object> section(Object json) {
         if (!(json instanceof Map<?, ?> config)
                 || !(config.get(COPROCESSOR) instanceof Map<?, ?> given)) {
             throw new IllegalArgumentException("expected a JSON object with a coprocessor section");
@@ -77,7 +79,7 @@ public final class StoreConfigJson {
                 section.get(STORAGE).equals(Map.of(ENGINE, "raft-kv2")));
     }
 
-    /** A size below 1 MiB counts as 1 MiB, like the size of a region. */
+    /** Returns a size in MiB. A size below 1 MiB is rounded up, as region sizes are. */
     private static long mib(Map<?, ?> fields, String name, long byDefault) {
         String size = string(fields, name);
         if (size.isEmpty()) {

@@ -9,13 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
- * The stores as protobuf: all that they ever said of themselves, fields of newer versions included,
- * and what they reported last.
+ * Caches the decoded {@code metapb.Store} of each store, including fields unknown to this version,
+ * and the store's last heartbeat.
  *
  * <p>Thread: any; never blocks.
  */
@@ -24,14 +25,14 @@ public final class StoreDirectory {
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
     private volatile Decoded decoded = new Decoded(Records.NONE, Map.of(), new IdentityHashMap<>());
 
-    /**
-     * @param atNanos unix time
-     */
+    /** A store's last heartbeat, with its arrival time in Unix nanoseconds. */
     private record Report(StoreStats stats, long atNanos) {}
 
     /**
-     * @param byId in the order of the ids
-     * @param byRecord the same stores by what they were decoded from
+     * The stores decoded from one version of the records.
+     *
+     * @param byId sorted by id
+     * @param byRecord the same stores by their encoded record, to avoid decoding a record again
      */
     private record Decoded(
             Records from, Map<Long, Store> byId, IdentityHashMap<Bytes, Store> byRecord) {}
@@ -40,29 +41,30 @@ public final class StoreDirectory {
         this.cluster = cluster;
     }
 
-    /** Null when there is no such store. */
+    /** Returns the store with the time of its last heartbeat, or null if it is unknown. */
     public Store get(long id) {
         Store store = decoded().byId().get(id);
         return store == null ? null : withHeartbeat(store);
     }
 
-    /** The store as it is on disk, with the heartbeat that was saved last; null when unknown. */
+    /**
+     * Returns the store as persisted, whose heartbeat time may be old, or null if it is unknown.
+     */
     Store stored(long id) {
         return decoded().byId().get(id);
     }
 
-    /** All stores, removed ones too, in the order of their ids. */
+    /** Returns all stores, including tombstones, sorted by id. */
     public Collection<Store> all() {
         return decoded().byId().values().stream().map(this::withHeartbeat).toList();
     }
 
-    /** Whether the store is known and was removed for good. Cheap. */
+    /** Returns whether the store is a known Tombstone store. */
     public boolean removed(long id) {
         Store store = decoded().byId().get(id);
         return store != null && removed(store);
     }
 
-    /** Whether the store is known. Cheap. */
     public boolean knows(long id) {
         return decoded().byId().containsKey(id);
     }
@@ -71,18 +73,18 @@ public final class StoreDirectory {
         return store.getNodeState() == NodeState.Removed;
     }
 
-    /** What the store reported since this member leads; empty when nothing. */
+    /** Returns the store's last heartbeat in this term, or an empty message if there was none. */
     public StoreStats stats(long id) {
         Report report = reports.get(id);
         return report == null ? StoreStats.getDefaultInstance() : report.stats();
     }
 
-    /** Remembers a heartbeat. */
+    /** Records a heartbeat. */
     public void heard(StoreStats stats, long unixNanos) {
         reports.put(stats.getStoreId(), new Report(stats, unixNanos));
     }
 
-    /** Forgets the heartbeats: this member does not lead any more. */
+    /** Discards all heartbeats. Called when this member loses the leadership. */
     public void forget() {
         reports.clear();
     }
@@ -94,7 +96,7 @@ public final class StoreDirectory {
                 : store.toBuilder().setLastHeartbeat(report.atNanos()).build();
     }
 
-    /** Decoded anew only where a record has changed. */
+    /** Returns the current stores, decoding only the records that changed. */
     private Decoded decoded() {
         Records now = cluster.records();
         Decoded last = decoded;
@@ -103,7 +105,7 @@ public final class StoreDirectory {
         }
         Map<Long, Store> byId = new TreeMap<>(Long::compareUnsigned);
         IdentityHashMap<Bytes, Store> byRecord = new IdentityHashMap<>();
-        for (Map.Entry<String, Bytes> record : now.under(Records.STORES).entrySet()) {
+        for (Map.Entry<String, Bytes> record : now.under(KeyPath.STORES).entrySet()) {
             Store known = last.byRecord().get(record.getValue());
             Store store = known == null ? decodeOrNull(record.getKey(), record.getValue()) : known;
             if (store != null) {
@@ -126,18 +128,21 @@ public final class StoreDirectory {
     }
 
     /**
-     * @throws IllegalArgumentException if the value is not the store that the path names
+     * Decodes a store record.
+     *
+     * @throws IllegalArgumentException if the value is corrupt or its id does not match the path
      */
     static Store decode(String path, Bytes encoded) {
         try {
             Store store = Store.parseFrom(encoded.asByteBuffer());
-            if (!Records.store(store.getId()).equals(path)) {
+            if (!KeyPath.storePath(store.getId()).equals(path)) {
                 throw new IllegalArgumentException(
-                        "the record holds another store: " + Long.toUnsignedString(store.getId()));
+                        "the store id in the record does not match its key: "
+                                + Long.toUnsignedString(store.getId()));
             }
             return store;
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("a store's record is damaged: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the store record is corrupt: " + e.getMessage(), e);
         }
     }
 }

@@ -15,7 +15,7 @@ import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.option.Setting;
@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreReport;
 
 /**
- * Takes in what stores report of themselves, every ten seconds each.
+ * Handles store heartbeats, which each store sends every ten seconds.
  *
  * <p>Source: {@code HandleStoreHeartbeat} in PD's {@code server/cluster/cluster.go}.
  *
@@ -45,13 +45,13 @@ import org.pdtoolkit.wire.pdpb.StoreReport;
 public final class StoreHeartbeats {
     private static final Logger LOG = LogManager.getLogger(StoreHeartbeats.class);
 
-    /** How often the time of the last heartbeat goes to disk. */
+    /** Interval at which the time of a store's last heartbeat is persisted. */
     private static final long PERSIST_NANOS = 300_000_000_000L;
 
-    /** How TiKV's threads are called that read for clients. */
+    /** Name prefix of the TiKV threads that serve reads. */
     private static final String READ_THREADS = "unified-read";
 
-    /** How often a store is told to wake its regions. */
+    /** Minimum interval between two AwakenRegions commands to one store. */
     private static final long AWAKEN_MILLIS = 600_000;
 
     private final PdScheduling cluster;
@@ -59,20 +59,20 @@ public final class StoreHeartbeats {
     private final LongSupplier unixNanos;
     private volatile Listener listener = (storeId, nanos) -> {};
 
-    /** When a store was last told to wake its regions. Thread: "regions". */
+    /** When each store was last sent AwakenRegions. Thread: "regions". */
     private final Map<Long, Long> awakened = new HashMap<>();
 
-    /** Stores whose last heartbeat was slow, so that no heartbeat scans all. Thread: "regions". */
+    /**
+     * Stores whose last heartbeat had a high slow score, kept so that a heartbeat need not scan all
+     * stores. Thread: "regions".
+     */
     private final Set<Long> slowStores = new TreeSet<>(Long::compareUnsigned);
 
-    /** Hears how long it took to answer a store. */
+    /** Receives the time that each heartbeat took to handle. */
     public interface Listener {
         void answered(long storeId, long nanos);
     }
 
-    /**
-     * @param unixNanos wall clock
-     */
     public StoreHeartbeats(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
         this.cluster = cluster;
         this.stores = stores;
@@ -83,11 +83,14 @@ public final class StoreHeartbeats {
         listener = heard;
     }
 
-    /** Takes in a heartbeat of a known store; the answer has what concerns that store. */
+    /**
+     * Handles a heartbeat of a known store, and returns the response without the replication
+     * status.
+     */
     public CompletableFuture<StoreHeartbeatResponse.Builder> heard(StoreHeartbeatRequest request) {
         long begin = System.nanoTime();
         long id = request.getStats().getStoreId();
-        // A report for unsafe recovery comes between two ordinary heartbeats, without new figures.
+        // A heartbeat with an unsafe recovery report is an extra one and has no new statistics.
         CompletableFuture<StoreHeartbeatResponse.Builder> answer =
                 request.hasStoreReport()
                         ? cluster.ask(StoreHeartbeats::answer)
@@ -141,7 +144,7 @@ public final class StoreHeartbeats {
                 });
     }
 
-    /** A peer whose data are damaged goes: a new one gets them from the others. */
+    /** Removes the peers that a store reports as damaged. The checkers then add new replicas. */
     private static void removeDamaged(Scheduling state, long storeId, List<Long> regionIds) {
         for (long regionId : regionIds) {
             if (state.operators().get(regionId) != null) {
@@ -149,10 +152,10 @@ public final class StoreHeartbeats {
             }
             try {
                 new OperatorRequests.RemovePeer(regionId, storeId).start(state);
-                LOG.info("region={} is damaged on store={}: its peer goes", regionId, storeId);
+                LOG.info("region={} is damaged on store={}; removing its peer", regionId, storeId);
             } catch (Refusal | OperatorRefused e) {
                 LOG.warn(
-                        "region={} is damaged on store={} and its peer cannot go: {}",
+                        "region={} is damaged on store={}, but its peer cannot be removed: {}",
                         regionId,
                         storeId,
                         e.getMessage());
@@ -179,8 +182,8 @@ public final class StoreHeartbeats {
     }
 
     /**
-     * The slow stores, if this one is to wake its sleeping regions because of them: their leaders
-     * may have to move, and a sleeping follower does not vote.
+     * Returns the slow stores if this store should wake its hibernating regions, or else an empty
+     * list. Leaders may have to move off the slow stores, and a hibernating follower does not vote.
      */
     private List<Long> toldToAwaken(Scheduling state, Store store) {
         if (slow(store)) {
@@ -218,7 +221,9 @@ public final class StoreHeartbeats {
                 cluster.change(state -> persisted(id, now))
                         .exceptionally(
                                 failure -> {
-                                    LOG.debug("a store's heartbeat was not saved: {}", failure);
+                                    LOG.debug(
+                                            "failed to persist the time of a store heartbeat: {}",
+                                            failure);
                                     return null;
                                 });
     }
@@ -229,7 +234,7 @@ public final class StoreHeartbeats {
             return Change.none(null);
         }
         Bytes record = Bytes.wrap(stored.toBuilder().setLastHeartbeat(now).build().toByteArray());
-        return new Change.Writes().put(Records.store(id), record).answer(null);
+        return new Change.Writes().put(KeyPath.storePath(id), record).answer(null);
     }
 
     static StoreStats load(org.pdtoolkit.wire.pdpb.StoreStats stats) {

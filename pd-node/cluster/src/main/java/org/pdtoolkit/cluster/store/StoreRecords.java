@@ -12,6 +12,7 @@ import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.NodeState;
@@ -20,18 +21,14 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
 
-/** Lets the stores of scheduling follow the stored ones. */
+/** Applies the stored store records and weights to scheduling. */
 public final class StoreRecords implements RecordReader {
-    /**
-     * Prefix of a store's weights: its id in 20 digits, then {@code /leader} or {@code /region}.
-     */
-    private static final String WEIGHTS = "schedule/store_weight/";
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final LongSupplier unixMillis;
 
-    /** Goes by the machine's clock. */
+    /** Uses the system clock. */
     public StoreRecords() {
         this(System::currentTimeMillis);
     }
@@ -42,24 +39,19 @@ public final class StoreRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(Records.STORES, WEIGHTS);
+        return List.of(KeyPath.STORES, KeyPath.STORE_WEIGHTS);
     }
 
-    /** Path of a weight, decimal text. */
-    public static String weight(long storeId, boolean ofLeaders) {
-        return WEIGHTS + Records.padded(storeId) + (ofLeaders ? "/leader" : "/region");
-    }
-
-    /** Deletes all that is kept of a store. */
+    /** Adds deletes for a store's record and weights to {@code writes}. */
     static Change.Writes forget(Change.Writes writes, long storeId) {
-        return writes.delete(Records.store(storeId))
-                .delete(weight(storeId, true))
-                .delete(weight(storeId, false));
+        return writes.delete(KeyPath.storePath(storeId))
+                .delete(KeyPath.storeWeightPath(storeId, true))
+                .delete(KeyPath.storeWeightPath(storeId, false));
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (path.startsWith(WEIGHTS)) {
+        if (path.startsWith(KeyPath.STORE_WEIGHTS)) {
             parseWeight(value);
         } else {
             StoreDirectory.decode(path, value);
@@ -75,7 +67,8 @@ public final class StoreRecords implements RecordReader {
                 read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, limits, cluster);
             } catch (NumberFormatException e) {
                 if (records.get(path) != null) {
-                    cluster.failures().invalidRecord(path, "the key does not name a store id");
+                    cluster.failures()
+                            .invalidRecord(path, "the key does not contain a valid store id");
                 }
             }
         }
@@ -103,13 +96,13 @@ public final class StoreRecords implements RecordReader {
             store.info(info);
         }
         store.weights(
-                weight(weight(id, true), records, cluster),
-                weight(weight(id, false), records, cluster));
+                weight(KeyPath.storeWeightPath(id, true), records, cluster),
+                weight(KeyPath.storeWeightPath(id, false), records, cluster));
     }
 
     /** Returns null if the store has no record, or an invalid one. */
     private static StoreInfo info(long id, Records records, Cluster cluster) {
-        String path = Records.store(id);
+        String path = KeyPath.storePath(id);
         Bytes record = records.get(path);
         try {
             return record == null ? null : info(StoreDirectory.decode(path, record));
@@ -167,7 +160,10 @@ public final class StoreRecords implements RecordReader {
                 store.getLastHeartbeat());
     }
 
-    /** Records of old versions have the old field only. */
+    /**
+     * Returns the node state. The deprecated {@code state} field takes precedence, because old
+     * records have no {@code node_state}.
+     */
     private static NodeState state(org.pdtoolkit.wire.metapb.Store store) {
         if (store.getState() == StoreState.Tombstone) {
             return NodeState.REMOVED;

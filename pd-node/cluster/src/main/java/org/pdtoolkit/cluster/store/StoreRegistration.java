@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
@@ -12,7 +13,7 @@ import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -24,13 +25,13 @@ import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
 /**
- * What happens when a store says who it is: may it join, what is kept of it, and which version the
- * cluster has then.
+ * Handles PutStore: validates the store, merges it with its stored record, and updates the cluster
+ * version.
  *
  * <p>Source: {@code PutStore} in PD's {@code server/grpc_service.go} and {@code putStoreImpl} in
  * {@code server/cluster/cluster.go}; the checks come in the same order.
  *
- * <p>Thread: "regions".
+ * <p>Thread: any; never blocks.
  */
 public final class StoreRegistration {
     private static final String ENGINE = "engine";
@@ -47,12 +48,16 @@ public final class StoreRegistration {
     }
 
     /**
-     * Decides about a store, for {@link PdScheduling#change}.
+     * Registers a new store or updates a known one. Fails with a {@link Refusal} if the store may
+     * not join.
      *
-     * @param store null: the request had none
-     * @throws Refusal it may not join
+     * @param store null if the request has no store
      */
-    public Change<Void> decide(Store store) {
+    public CompletableFuture<Void> register(Store store) {
+        return cluster.change(state -> decide(store));
+    }
+
+    private Change<Void> decide(Store store) {
         if (store != null && stores.removed(store.getId())) {
             throw new Refusal(ClusterErrors.STORE_REMOVED);
         }
@@ -73,9 +78,9 @@ public final class StoreRegistration {
         ConfigDocument changed = withLimit(withVersion(config, stores, kept), known, kept);
         Change.Writes writes = new Change.Writes();
         if (changed != config) {
-            writes.put(Records.CONFIG, changed.encode());
+            writes.put(KeyPath.CONFIG, changed.encode());
         }
-        String path = Records.store(kept.getId());
+        String path = KeyPath.storePath(kept.getId());
         boolean first = cluster.records().get(path) == null;
         return writes.put(path, Bytes.wrap(kept.toByteArray()))
                 .then(
@@ -112,7 +117,10 @@ public final class StoreRegistration {
         }
     }
 
-    /** TiFlash speaks Raft on its peer address, so neither may be that of another store. */
+    /**
+     * Checks that no live store uses the store's address or peer address. TiFlash serves Raft on
+     * its peer address, so both must be unique.
+     */
     private void checkAddresses(Store store) {
         for (Store other : stores.all()) {
             if (other.getId() == store.getId()
@@ -138,7 +146,10 @@ public final class StoreRegistration {
         return new Refusal(row, GoText.of(store), GoText.of(by));
     }
 
-    /** What the store says now, on top of what operators of the cluster decided about it. */
+    /**
+     * Updates a stored record with the fields that the store reports. The state, and labels that
+     * the store does not report, are kept.
+     */
     private static Store merged(Store known, Store said) {
         Store.Builder merged =
                 known.toBuilder()
@@ -157,7 +168,10 @@ public final class StoreRegistration {
         return merged.build();
     }
 
-    /** New values win, names are compared without case, an empty value takes the label away. */
+    /**
+     * Merges labels. Keys are compared case-insensitively, an added value replaces the known one,
+     * and an empty value deletes the label.
+     */
     public static List<StoreLabel> mergedLabels(List<StoreLabel> known, List<StoreLabel> added) {
         List<StoreLabel> merged = new ArrayList<>(known);
         for (StoreLabel label : added) {
@@ -182,9 +196,9 @@ public final class StoreRegistration {
     }
 
     /**
-     * Checks labels against location-labels if strictly-match-label is on.
+     * Checks the labels against {@code location-labels} if {@code strictly-match-label} is on.
      *
-     * @throws Refusal one is missing, or not among them
+     * @throws Refusal if a location label is missing, or another label is present
      */
     public static void checkLabels(Store store, Settings settings) {
         if (!settings.on(Setting.STRICTLY_MATCH_LABEL)) {
@@ -212,7 +226,10 @@ public final class StoreRegistration {
         return "";
     }
 
-    /** The cluster has the version of its oldest store. */
+    /**
+     * Sets the cluster version to that of the oldest store, with {@code changed} replacing its
+     * record.
+     */
     static ConfigDocument withVersion(ConfigDocument config, StoreDirectory stores, Store changed) {
         StoreVersion oldest =
                 StoreDirectory.removed(changed) ? null : StoreVersion.parse(changed.getVersion());

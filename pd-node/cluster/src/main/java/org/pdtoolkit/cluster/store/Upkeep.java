@@ -12,7 +12,7 @@ import org.pdtoolkit.cluster.rule.AffinityRecords;
 import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.cluster.StoreLife;
@@ -21,8 +21,9 @@ import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
- * Writes down what the cluster finds out by itself: a new store is ready, a removed one is empty, a
- * scheduler has something to remember. Whatever fails is found again the next time.
+ * Persists the changes that scheduling makes on its own: store state transitions, scheduler
+ * configurations, expired label rules and affinity groups. A store transition whose write fails is
+ * detected again on a later call.
  *
  * <p>Thread: any; never blocks.
  */
@@ -32,7 +33,7 @@ public final class Upkeep {
     private final PdScheduling cluster;
     private final StoreDirectory stores;
 
-    /** The reasons that were logged last. Thread: "regions". */
+    /** The last logged reason for which each store stays Offline. Thread: "regions". */
     private Map<Long, DrainCheck.Result> held = Map.of();
 
     public Upkeep(PdScheduling cluster, StoreDirectory stores) {
@@ -40,7 +41,10 @@ public final class Upkeep {
         this.stores = stores;
     }
 
-    /** Call it about once a second; it looks at the stores every {@link StoreLife#TICK_MILLIS}. */
+    /**
+     * Persists due store state transitions. Call about once a second; the stores are checked every
+     * {@link StoreLife#TICK_MILLIS}.
+     */
     public CompletableFuture<Void> stores() {
         return cluster.change(this::stores);
     }
@@ -67,10 +71,10 @@ public final class Upkeep {
                 }
                 case FORGET -> StoreRecords.forget(writes, store.getId());
             }
-            LOG.info("store {} is due to {}", one.storeId(), one.step());
+            LOG.info("store {} {}", Long.toUnsignedString(one.storeId()), describe(one));
         }
         if (config != before) {
-            writes.put(Records.CONFIG, config.encode());
+            writes.put(KeyPath.CONFIG, config.encode());
         }
         return writes.answer(null);
     }
@@ -104,17 +108,25 @@ public final class Upkeep {
                 });
     }
 
+    private static String describe(StoreLife.Due due) {
+        return switch (due.step()) {
+            case SERVE -> "changes from Preparing to Serving";
+            case BURY -> "holds no more peers and becomes Tombstone";
+            case FORGET -> "is an expired Tombstone; deleting its record";
+        };
+    }
+
     private static Store moved(Store store, StoreState state, NodeState nodeState) {
         return store.toBuilder().setState(state).setNodeState(nodeState).build();
     }
 
     private static void put(Change.Writes writes, Store store) {
-        writes.put(Records.store(store.getId()), Bytes.wrap(store.toByteArray()));
+        writes.put(KeyPath.storePath(store.getId()), Bytes.wrap(store.toByteArray()));
     }
 
     /**
-     * Writes what scheduling has found out by itself. Call it often: what is not written yet is
-     * lost with the leadership.
+     * Persists changes to label rules, schedulers and affinity groups. Call often: a change that is
+     * not yet persisted is lost with the leadership.
      */
     public CompletableFuture<Void> findings() {
         return cluster.change(

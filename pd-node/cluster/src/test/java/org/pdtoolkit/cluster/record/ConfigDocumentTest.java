@@ -12,13 +12,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.units.GoDuration;
 
 class ConfigDocumentTest {
     private static ConfigDocument document(String json) {
-        return ConfigDocument.of(Records.of(Map.of(Records.CONFIG, Bytes.utf8(json))));
+        return ConfigDocument.of(Records.of(Map.of(KeyPath.CONFIG, Bytes.utf8(json))));
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.wire.Refusal;
 
-/** How TiDB servers count requests, as operators set it; texts are recorded ones of PD. */
+/** Changes to the resource controller's settings. The expected messages were recorded from PD. */
 class ControllerSettingsTest {
     private final MemoryKv kv = new MemoryKv();
     private final ControllerSettings settings = new ControllerSettings(kv);

@@ -24,7 +24,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-/** What the schedulers find out about stores outlives the leader that found it. */
+/** Checks that a slow-store eviction survives a leader change. */
 class EvictionFailoverTest {
     private static final String SLOW_STORE = "evict-slow-store-scheduler";
     private static final StoreStats HEALTHY =
@@ -32,7 +32,7 @@ class EvictionFailoverTest {
 
     private ScriptedScheduling leader = member(Records.NONE);
 
-    /** A new leader: it has the records, and no store has sent it a heartbeat. */
+    /** Returns a new leader that has loaded the records and has received no heartbeat. */
     private static ScriptedScheduling member(Records stored) {
         ScriptedScheduling member =
                 new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());

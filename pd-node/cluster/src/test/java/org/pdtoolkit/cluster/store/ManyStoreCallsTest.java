@@ -20,7 +20,7 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
-/** The cost of one store's calls in a small and in a large cluster. */
+/** Compares the cost of one store's RPCs in a small and in a large cluster. */
 @Tag("slow")
 class ManyStoreCallsTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -37,7 +37,7 @@ class ManyStoreCallsTest {
                         .setAddress("tikv" + id + ":20160")
                         .setVersion("8.5.0")
                         .build();
-        cluster.change(state -> new StoreRegistration(cluster, stores).decide(store)).join();
+        new StoreRegistration(cluster, stores).register(store).join();
     }
 
     private StoreHeartbeatResponse.Builder heartbeat(long id, long slowScore) {
@@ -51,7 +51,9 @@ class ManyStoreCallsTest {
         return meter.getAsLong() - before;
     }
 
-    /** The best of several runs, in this thread's CPU time, which other processes do not change. */
+    /**
+     * Returns the best of several runs, in thread CPU time, which other processes do not affect.
+     */
     private long heartbeatNanos() {
         Runnable many = () -> LongStream.range(0, 5_000).forEach(i -> heartbeat(1 + i % 100, 1));
         return LongStream.range(0, 8)
@@ -90,7 +92,7 @@ class ManyStoreCallsTest {
         assertEquals(List.of(2L), heartbeat(4, 1).getAwakenRegions().getAbnormalStoresList());
     }
 
-    /** Linear, as in PD: the record of the settings holds a limit for each store. */
+    /** One registration takes linear time, as in PD: the store is compared with all others. */
     @Test
     void registeringAStoreGrowsNoFasterThanNLogN() {
         LongStream.range(1, 100).forEach(this::put);

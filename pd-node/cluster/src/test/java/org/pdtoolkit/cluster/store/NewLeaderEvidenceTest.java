@@ -20,7 +20,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Change;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -59,7 +59,7 @@ class NewLeaderEvidenceTest {
 
     @BeforeEach
     void loadRecords() {
-        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
         for (long id = 1; id <= 4; id++) {
             load(store(id).setLastHeartbeat(STORED_NANOS));
         }
@@ -75,11 +75,11 @@ class NewLeaderEvidenceTest {
     }
 
     private void load(Store.Builder store) {
-        cluster.with(Records.store(store.getId()), Bytes.wrap(store.build().toByteArray()));
+        cluster.with(KeyPath.storePath(store.getId()), Bytes.wrap(store.build().toByteArray()));
     }
 
     private void delete(long id, boolean destroyed) {
-        cluster.change(scheduling -> changes.remove(scheduling, id, destroyed)).join();
+        changes.remove(id, destroyed).join();
     }
 
     private void heartbeat(long id, int regions, boolean busy) {
@@ -166,7 +166,8 @@ class NewLeaderEvidenceTest {
         report(0, 99, 1, 2, 3);
         checkStores(1);
         assertHeld(DrainCheck.Result.CACHE_INCOMPLETE);
-        // From disk or from the previous leader: it may have got a peer on store 4 since.
+        // A region loaded from disk or synced from the previous leader is stale: it may have gained
+        // a peer on store 4 since.
         state.regions().put(region(99, 1, 2, 3).build());
         checkStores(1);
         assertHeld(DrainCheck.Result.CACHE_INCOMPLETE);
@@ -191,7 +192,7 @@ class NewLeaderEvidenceTest {
     @Test
     void aStoreThatRegisteredInThisTermAndNeverRanIsDownAndEmpty() {
         StoreRegistration registration = new StoreRegistration(cluster, stores);
-        cluster.change(scheduling -> registration.decide(store(5).build())).join();
+        registration.register(store(5).build()).join();
         assertTrue(StoreFilter.down(state, state.stores().get(5)));
         report(0, 96, 1, 2, 3);
         delete(5, false);
@@ -207,9 +208,7 @@ class NewLeaderEvidenceTest {
                         .setState(StoreState.Tombstone)
                         .setNodeState(NodeState.Removed));
         Runnable attempt =
-                byHand
-                        ? () -> cluster.change(changes::forgetRemoved).isDone()
-                        : () -> checkStores(1);
+                byHand ? () -> changes.removeTombstones().isDone() : () -> checkStores(1);
         report(0, 96, 1, 2, 3);
         attempt.run();
         assertTrue(stores.removed(4));
@@ -295,9 +294,9 @@ class NewLeaderEvidenceTest {
         StoreRecords reader = new StoreRecords();
         Map<String, Bytes> invalid =
                 Map.of(
-                        Records.store(1), Bytes.utf8("\u00ff"),
-                        Records.store(2), Bytes.wrap(store(3).build().toByteArray()),
-                        StoreRecords.weight(3, true), Bytes.utf8("NaN"));
+                        KeyPath.storePath(1), Bytes.utf8("\u00ff"),
+                        KeyPath.storePath(2), Bytes.wrap(store(3).build().toByteArray()),
+                        KeyPath.storeWeightPath(3, true), Bytes.utf8("NaN"));
         reader.read(
                 invalid.keySet(), cluster.records().with(optional(invalid)), cluster.scheduling);
         invalid.forEach(

@@ -15,8 +15,9 @@ import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -27,7 +28,8 @@ class StoreLimitWritesTest {
             new ScriptedScheduling(new ConfigRecords(), new StoreRecords());
     private final StoreDirectory stores = new StoreDirectory(cluster);
     private final StoreChanges changes = new StoreChanges(cluster, stores);
-    private final ReplicatedConfig config = new ReplicatedConfig(cluster, null, null, () -> 0);
+    private final ReplicatedConfig config =
+            new ReplicatedConfig(cluster, null, new TemporarySettings(() -> 0), () -> 0);
 
     private void put(long id, String engine) {
         Store store =
@@ -37,11 +39,11 @@ class StoreLimitWritesTest {
                         .setVersion("8.5.0")
                         .addLabels(StoreLabel.newBuilder().setKey("engine").setValue(engine))
                         .build();
-        cluster.change(state -> new StoreRegistration(cluster, stores).decide(store)).join();
+        new StoreRegistration(cluster, stores).register(store).join();
     }
 
     private void remove(long id) {
-        cluster.change(state -> changes.remove(state, id, false)).join();
+        changes.remove(id, false).join();
     }
 
     /** Checks the limit in both API views and in scheduling. */
@@ -81,14 +83,14 @@ class StoreLimitWritesTest {
     void aNewDefaultAppliesOnlyToStoresThatJoinLater() {
         put(1, "tikv");
         put(2, "tiflash");
-        config.change(document -> document.with(ScheduleRows.DEFAULT_ADD_PEER_LIMIT, 40.0)).join();
+        config.merge("schedule", Map.of("default-store-limit", Map.of("add-peer", 40L))).join();
         put(3, "tikv");
 
         assertLimit(1, 15, 15);
         assertLimit(2, 30, 30);
         assertLimit(3, 40, 15);
 
-        cluster.change(state -> changes.limitAll(new StoreChanges.NewLimit(50.0, null))).join();
+        changes.setAllLimits(new StoreChanges.NewLimit(50.0, null)).join();
 
         assertLimit(1, 50, 15);
         assertLimit(2, 50, 30);
@@ -103,10 +105,10 @@ class StoreLimitWritesTest {
         remove(1);
         remove(2);
         assertLimit(1, 15, StoreLimitConfig.UNLIMITED);
-        cluster.change(state -> changes.limit(2, new StoreChanges.NewLimit(null, 15.0))).join();
+        changes.setLimit(2, new StoreChanges.NewLimit(null, 15.0)).join();
         assertLimit(2, 15, 15);
 
-        cluster.change(state -> changes.keep(1)).join();
+        changes.cancelRemoval(1).join();
 
         assertLimit(1, 15, 15);
     }
@@ -122,7 +124,7 @@ class StoreLimitWritesTest {
     @Test
     void redundantEntriesOfAnEarlierReleaseAreDroppedByTheFirstRemoval() {
         cluster.with(
-                Records.CONFIG,
+                KeyPath.CONFIG,
                 Bytes.utf8(
                         """
                 {"schedule":{"store-limit":{"1":{"add-peer":15,"remove-peer":15},

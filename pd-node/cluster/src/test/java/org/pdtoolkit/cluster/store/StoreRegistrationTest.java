@@ -17,6 +17,7 @@ import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.StoreLimits;
@@ -41,7 +42,7 @@ class StoreRegistrationTest {
     }
 
     private void put(Store.Builder store) {
-        cluster.change(state -> registration.decide(store.build())).join();
+        registration.register(store.build()).join();
     }
 
     private String refusal(Store.Builder store) {
@@ -88,7 +89,7 @@ class StoreRegistrationTest {
                         .build();
         put(store(1, "8.5.0", "zone=z1", "host=h1").setUnknownFields(newer));
         cluster.with(
-                Records.store(1),
+                KeyPath.storePath(1),
                 org.pdtoolkit.bytes.Bytes.wrap(
                         stores.get(1).toBuilder().setNodeStateValue(1).build().toByteArray()));
         put(store(1, "8.5.0", "Zone=z2", "host=", "disk=ssd").setAddress("new:1"));
@@ -141,7 +142,7 @@ class StoreRegistrationTest {
                 ConfigDocument.of(Records.NONE)
                         .with(ReplicationRows.STRICTLY_MATCH_LABEL, true)
                         .with(ReplicationRows.LOCATION_LABELS, java.util.List.of("zone", "host"));
-        cluster.with(Records.CONFIG, strict.encode());
+        cluster.with(KeyPath.CONFIG, strict.encode());
         assertEquals(
                 "label configuration is incorrect, need to specify the key: host ",
                 refusal(store(1, "8.5.0", "zone=z1")));

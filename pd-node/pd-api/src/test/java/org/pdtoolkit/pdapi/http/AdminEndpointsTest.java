@@ -24,6 +24,7 @@ import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -86,7 +87,10 @@ class AdminEndpointsTest {
         cluster.report(Region.builder(117).peers(peers).leader(leader).reported(true).build());
         StoreDirectory stores = new StoreDirectory(cluster);
         StoreChanges changes = new StoreChanges(cluster, stores);
-        new StoreEndpoints(placement, cluster, stores, changes, () -> NOW * 1_000_000)
+        new StoreEndpoints(
+                        placement,
+                        new StoreQueries(cluster, stores, () -> NOW * 1_000_000),
+                        changes)
                 .addTo(router);
         new RuleEndpoints(placement, new RuleRequests(cluster, () -> NOW), Runnable::run)
                 .addTo(router);

@@ -52,7 +52,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.wire.JsonTree;
 
-/** Runs the sync against HTTP servers on loopback that stand for TiKV's status port. */
+/** Runs the sync against loopback HTTP servers that simulate TiKV's status port. */
 @Timeout(60)
 class StoreConfigSyncTest {
     private static final String TIKV =
@@ -128,14 +128,17 @@ class StoreConfigSyncTest {
         return store;
     }
 
-    /** Lets time pass, with heartbeats, and returns the failure of the next tick, or null. */
+    /** Advances the clock, sends heartbeats, and returns the failure of the next tick, or null. */
     private Throwable tickAfter(long millis) {
         cluster.now(cluster.now() + millis);
         cluster.stores().all().forEach(store -> store.heartbeat(store.stats(), cluster.now()));
         return sync.tick().handle((done, failure) -> failure).join();
     }
 
-    /** The first request of a cold JVM on a busy machine can exceed the timeout. */
+    /**
+     * Retries until a sync succeeds: the first request of a cold JVM on a busy machine can time
+     * out.
+     */
     private void awaitSync() {
         while (tickAfter(StoreConfigSync.INTERVAL_MILLIS) != null) {
             contacted.clear();

@@ -64,6 +64,8 @@ public final class FileSettings {
     private ConfigDocument document = ConfigDocument.EMPTY;
 
     /**
+     * Validates the settings.
+     *
      * @param keys see {@link org.pdtoolkit.config.NodeConfig#clusterSettings}
      */
     public FileSettings(Map<String, Object> keys) {
@@ -112,7 +114,10 @@ public final class FileSettings {
                 .toList();
     }
 
-    /** Maps the file's keys to the paths of {@link ConfigTable}, and rebuilds the two maps. */
+    /**
+     * Maps the file's keys to the paths of {@link ConfigTable}, and reassembles {@code store-limit}
+     * and {@code meta-service-groups} from their flattened keys.
+     */
     private Map<String, Object> renamed(Map<String, Object> keys) {
         Map<String, Object> values = new LinkedHashMap<>(keys);
         Map<String, Map<String, Object>> limits = new LinkedHashMap<>();
@@ -150,13 +155,16 @@ public final class FileSettings {
         if (!disabled.equals("true") && !disabled.equals("false")) {
             problems.add(key + ": expected true or false");
         } else if (disabled.equals(String.valueOf(values.get(enable)))) {
-            problems.add(key + " contradicts " + enable + "; remove the former");
+            problems.add(key + " contradicts " + enable + "; remove the deprecated disable- key");
         } else {
             values.putIfAbsent(enable, disabled.equals("false"));
         }
     }
 
-    /** PD starts with a scheduler that it does not know, such as one of an older version. */
+    /**
+     * Drops schedulers of unknown types with a warning. PD also starts if its file lists one, for
+     * example from an older version.
+     */
     private Object knownSchedulers(Object list) {
         if (!(list instanceof List<?> items)) {
             return list;
@@ -221,8 +229,8 @@ public final class FileSettings {
     }
 
     /**
-     * The API quotes booleans and joins lists with commas; TOML has types for both. Templates quote
-     * numbers.
+     * Converts a value of the file to the API's JSON form, in which booleans are quoted and lists
+     * are comma-separated. Quoted numbers, which templates produce, are accepted.
      */
     private Object jsonForm(Row<?> row, Object value) {
         if (CLAMPED.contains(row) && value instanceof Number && !row.range().contains(value)) {

@@ -21,9 +21,9 @@ import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * The whole configuration as PD shows it: what one node was started with, and the replicated
- * settings in between. What this server does not have is shown as PD has it by default, for there
- * are clients that read the whole object into one of their own.
+ * Builds the response of {@code GET /config} from this member's configuration and the replicated
+ * settings. Fields for features that this server lacks have PD's defaults, because some clients
+ * decode the whole object.
  */
 public final class NodeView implements WholeConfig {
     private static final long MIB = 1L << 20;
@@ -32,7 +32,9 @@ public final class NodeView implements WholeConfig {
     private final Supplier<String> logLevel;
 
     /**
-     * @param logLevel the present one
+     * Creates the view.
+     *
+     * @param logLevel supplies the current log level
      */
     public NodeView(NodeConfig node, Supplier<String> logLevel) {
         this.node = node;
@@ -174,7 +176,7 @@ public final class NodeView implements WholeConfig {
         return security;
     }
 
-    /** Fields that are empty texts, unless a value stands behind the name. */
+    /** Builds a JSON object from {@code name=value} pairs. A bare name gets an empty string. */
     private static Map<String, Object> texts(String... names) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (String name : names) {

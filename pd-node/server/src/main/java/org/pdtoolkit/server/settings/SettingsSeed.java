@@ -23,25 +23,28 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Stores the settings of the configuration file as those of a new cluster, before the leader
- * serves.
+ * Initializes the settings of a new cluster from the configuration file, before the leader serves
+ * requests.
  *
  * <p>As in PD, each new leader applies its own file until the cluster is bootstrapped or a setting
- * is changed through the API; from then on the stored values win. The controller's record is
- * written once, by the first leader.
+ * is changed through the API; after that the stored values take precedence. The controller's record
+ * is written once, by the first leader.
  *
  * <p>Thread: any; never blocks.
  */
 public final class SettingsSeed implements Duty {
     private static final Logger LOG = LogManager.getLogger(SettingsSeed.class);
 
-    /** Written together with the seeded settings: equal revisions mean that they are unchanged. */
-    private static final String SEEDED = "config_seeded";
+    /**
+     * Marker written in the same transaction as the initial settings. While both have the same
+     * revision, the settings have not been changed since.
+     */
+    private static final String SEEDED = KeyPath.CONFIG_SEEDED;
 
     private static final long RETRY_MILLIS = 500;
 
@@ -51,7 +54,7 @@ public final class SettingsSeed implements Duty {
 
     private volatile ConfigDocument initial = ConfigDocument.EMPTY;
 
-    /** The records that decide whether to seed; null for one that is absent. */
+    /** The records that determine whether to initialize the settings; null if absent. */
     private record Stored(KeyValue cluster, KeyValue config, KeyValue seeded, KeyValue controller) {
         boolean isNew() {
             return cluster == null
@@ -71,6 +74,8 @@ public final class SettingsSeed implements Duty {
     }
 
     /**
+     * Creates the service.
+     *
      * @param keys maps a path to its key below {@code /pd/<cluster id>/}
      */
     public SettingsSeed(ReplicatedKv kv, Function<String, Bytes> keys, FileSettings file) {
@@ -104,21 +109,23 @@ public final class SettingsSeed implements Duty {
 
     @Override
     public void leave() {
-        // Nothing belongs to the term.
+        // There is no per-term state to release.
     }
 
     /**
-     * @param guard holds while this member leads
+     * Writes the initial settings.
+     *
+     * @param guard conditions that hold only while this member is the leader
      */
     CompletableFuture<Void> seed(List<Compare> guard) {
-        // The writes of earlier leaders are applied here, so a local read suffices.
+        // This member has applied the writes of earlier leaders, so a local read suffices.
         return read(true).thenCompose(stored -> write(guard, writes(stored)));
     }
 
     private List<Op> writes(Stored stored) {
         List<Op> writes = new ArrayList<>();
         if (stored.controller() == null) {
-            // The file of a cluster that is already running does not apply.
+            // The file does not apply to a cluster that is already bootstrapped.
             ConfigDocument source =
                     stored.cluster() == null ? file.document() : ConfigDocument.EMPTY;
             writes.add(Op.Put.of(ControllerSettings.KEY, ControllerSettings.encode(source)));
@@ -137,7 +144,7 @@ public final class SettingsSeed implements Duty {
         Bytes record = initial.encode();
         if (!record.equals(stored.document().encode())) {
             LOG.info("initial settings from the configuration file: {}", record.toUtf8());
-            writes.add(Op.Put.of(keys.apply(Records.CONFIG), record));
+            writes.add(Op.Put.of(keys.apply(KeyPath.CONFIG), record));
             writes.add(Op.Put.of(keys.apply(SEEDED), Bytes.utf8("true")));
         }
         return writes;
@@ -152,14 +159,15 @@ public final class SettingsSeed implements Duty {
                         result -> {
                             if (!result.succeeded()) {
                                 throw new PlacementException(
-                                        PlacementError.NOT_LEADER_ANYMORE, "another member leads");
+                                        PlacementError.NOT_LEADER_ANYMORE,
+                                        "this member is no longer the leader");
                             }
                         });
     }
 
     /**
-     * Logs the settings of the file that differ from the cluster's, once those can be read and are
-     * final. Works on any member.
+     * Logs the settings whose value in the file differs from the stored one. Retries until the
+     * stored settings are readable and final. Works on any member.
      *
      * @param clusterKnown whether the cluster id, which is part of the keys, is known
      */
@@ -186,11 +194,14 @@ public final class SettingsSeed implements Duty {
 
     private static void logDifference(String difference) {
         LOG.warn(
-                "configuration: {}; the stored value applies, 'pdctl config set' changes it",
+                "configuration: {}; the stored value applies (change it with 'pdctl config set')",
                 difference);
     }
 
-    /** Empty while a leader may still replace the stored settings with those of its file. */
+    /**
+     * Returns the differences, or empty while a leader may still replace the stored settings with
+     * those of its file.
+     */
     CompletableFuture<Optional<List<String>>> differences() {
         return read(false)
                 .thenApply(
@@ -206,8 +217,8 @@ public final class SettingsSeed implements Duty {
         List<Op> reads = new ArrayList<>();
         for (Bytes key :
                 List.of(
-                        keys.apply(Records.CLUSTER),
-                        keys.apply(Records.CONFIG),
+                        keys.apply(KeyPath.CLUSTER),
+                        keys.apply(KeyPath.CONFIG),
                         keys.apply(SEEDED),
                         ControllerSettings.KEY)) {
             reads.add(local ? Op.Range.of(key).asSerializable() : Op.Range.of(key));

@@ -168,7 +168,7 @@ class OriginalsTest {
         assertTrue(exit.stderrText().contains(because), exit.stderrText());
     }
 
-    /** PD says "Config contains undefined item" and starts. */
+    /** PD logs "Config contains undefined item" and starts. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -214,7 +214,7 @@ class OriginalsTest {
         assertEquals("error", start.config().logLevel());
     }
 
-    /** What "etcdctl member add" prints is meant to be exported. */
+    /** Users export the variables that "etcdctl member add" prints. */
     @Test
     void etcdsVariablesCountAfterThisNodesOwn() {
         Map<String, String> environment =
@@ -247,7 +247,8 @@ class OriginalsTest {
                                 },
                                 Map.of());
                 if (result instanceof LoadResult.Exit exit) {
-                    // Stricter than etcd's default, and false is no value that switches it off.
+                    // This flag is stricter than etcd's default, and the value false does not
+                    // disable it.
                     assertEquals(
                             LoadResult.EXIT_NOT_SUPPORTED_YET,
                             exit.code(),

@@ -30,6 +30,7 @@ import org.pdtoolkit.cluster.settings.ReplicatedConfig;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
@@ -54,7 +55,7 @@ import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
 import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
 import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -62,14 +63,17 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
-/** Sessions of requests and what PD answered to each, one after the other: see answers.txt. */
+/** Replays the request sequences in answers.txt and compares the responses with PD's. */
 class RecordedAnswersTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final String URL = "http://127.0.0.1:2379";
 
     private record Step(String request, String answer) {}
 
-    /** Three stores and the regions 101 and 102, which all three hold and store 1 leads. */
+    /**
+     * A cluster of three stores. Regions 101 and 102 have a peer on each store and their leader on
+     * store 1.
+     */
     static final class Session implements AutoCloseable {
         private final ScriptedPlacement placement = new ScriptedPlacement();
         private final TemporarySettings temporary = new TemporarySettings(() -> NOW);
@@ -88,7 +92,7 @@ class RecordedAnswersTest {
 
         Session() {
             placement.bootstrapped = true;
-            cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+            cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
             for (long id = 1; id <= 3; id++) {
                 Store store =
                         Store.newBuilder()
@@ -98,7 +102,7 @@ class RecordedAnswersTest {
                                 .setNodeState(NodeState.Serving)
                                 .setLastHeartbeat(System.currentTimeMillis() * 1_000_000)
                                 .build();
-                cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+                cluster.with(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()));
             }
             report(101, new KeySpan(Bytes.EMPTY, Bytes.utf8("k")));
             report(102, new KeySpan(Bytes.utf8("k"), Bytes.EMPTY));
@@ -120,8 +124,11 @@ class RecordedAnswersTest {
                     List.of(
                             new ConfigEndpoints(placement, config, standard, standard, items),
                             new LogEndpoints(placement, items),
-                            new StoreEndpoints(placement, cluster, stores, changes, () -> NOW),
-                            new LimitEndpoints(placement, cluster, stores, changes),
+                            new StoreEndpoints(
+                                    placement,
+                                    new StoreQueries(cluster, stores, () -> NOW),
+                                    changes),
+                            new LimitEndpoints(placement, changes),
                             new RuleEndpoints(
                                     placement, new RuleRequests(cluster, () -> NOW), Runnable::run),
                             new LabelEndpoints(
@@ -212,7 +219,7 @@ class RecordedAnswersTest {
         return steps;
     }
 
-    /** Of a long answer the recording may have a part only, between dots. */
+    /** Replays one sequence. A recorded response between "..." needs to match only a substring. */
     private static void play(List<Step> steps) {
         try (Session session = new Session()) {
             for (Step step : steps) {

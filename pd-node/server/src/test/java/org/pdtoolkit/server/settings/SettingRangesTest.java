@@ -23,6 +23,7 @@ import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 import org.pdtoolkit.schedule.option.Setting;
@@ -58,7 +59,7 @@ class SettingRangesTest {
     }
 
     private void store(String config) {
-        session.cluster.with(Records.CONFIG, Bytes.utf8(config));
+        session.cluster.with(KeyPath.CONFIG, Bytes.utf8(config));
     }
 
     private void accepted(String request) {
@@ -194,7 +195,7 @@ class SettingRangesTest {
     void aStoreWithoutTheEngineLabelIsLimitedAsTikv() {
         StoreLabel tiflash = StoreLabel.newBuilder().setKey("engine").setValue("tiflash").build();
         Store store = Store.newBuilder().setId(4).setAddress("a:4").addLabels(tiflash).build();
-        session.cluster.with(Records.store(4), Bytes.wrap(store.toByteArray()));
+        session.cluster.with(KeyPath.storePath(4), Bytes.wrap(store.toByteArray()));
 
         accepted("POST /stores/limit {\"rate\":40,\"labels\":{\"engine\":\"tikv\"}}");
 
@@ -292,7 +293,7 @@ class SettingRangesTest {
     @Test
     void everyPrefixOfARecordLoads() {
         accepted("POST /config {\"max-replicas\":5,\"store-limit\":{\"1\":{\"add-peer\":0.5}}}");
-        String whole = session.cluster.records().get(Records.CONFIG).toUtf8();
+        String whole = session.cluster.records().get(KeyPath.CONFIG).toUtf8();
 
         for (int length = 0; length < whole.length(); length++) {
             store(whole.substring(0, length));

@@ -4,13 +4,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.cluster.store.ClusterMeta;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.HeaderError;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.ErrorCatalogue;
-import org.pdtoolkit.wire.metapb.Cluster;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.BootstrapResponse;
 import org.pdtoolkit.wire.pdpb.IsBootstrappedRequest;
@@ -18,13 +18,16 @@ import org.pdtoolkit.wire.pdpb.IsBootstrappedResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
 
-/** By which the first store founds the cluster. Thread: any; never blocks. */
+/** The Bootstrap and IsBootstrapped RPCs. Thread: any; never blocks. */
 public final class BootstrapCalls implements PdCalls {
     private final PdCluster cluster;
     private final IntSupplier maxReplicas;
 
     /**
-     * @param maxReplicas replication.max-replicas, which goes into the cluster's record
+     * Creates the handlers.
+     *
+     * @param maxReplicas supplies {@code max-replicas}, which is stored as the cluster's {@code
+     *     max_peer_count}
      */
     public BootstrapCalls(PdCluster cluster, IntSupplier maxReplicas) {
         this.cluster = cluster;
@@ -50,13 +53,9 @@ public final class BootstrapCalls implements PdCalls {
         if (!cluster.idPool().observe(RegionMessages.region(request.getRegion()))) {
             throw HeaderError.of(ErrorCatalogue.ID_EXHAUSTED);
         }
-        Cluster founded =
-                Cluster.newBuilder()
-                        .setId(clusterId)
-                        .setMaxPeerCount(maxReplicas.getAsInt())
-                        .build();
+
         return cluster.bootstrap(
-                        Bytes.wrap(founded.toByteArray()),
+                        ClusterMeta.encode(clusterId, maxReplicas.getAsInt()),
                         request.getStore().getId(),
                         Bytes.wrap(request.getStore().toByteArray()),
                         request.getRegion().getId(),

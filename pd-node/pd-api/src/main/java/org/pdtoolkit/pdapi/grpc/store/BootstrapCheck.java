@@ -6,13 +6,11 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 
-/** The checks of a bootstrap request, in PD's order. */
+/** Validates a bootstrap request, with the checks in PD's order. */
 final class BootstrapCheck {
     private BootstrapCheck() {}
 
-    /**
-     * @throws HeaderError naming the first problem found
-     */
+    /** Throws a {@link HeaderError} for the first problem found. */
     static void check(long clusterId, BootstrapRequest request) {
         String cluster = Long.toUnsignedString(clusterId);
         if (!request.hasStore()) {

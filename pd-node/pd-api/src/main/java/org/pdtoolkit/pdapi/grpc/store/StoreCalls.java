@@ -2,19 +2,16 @@ package org.pdtoolkit.pdapi.grpc.store;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
+import org.pdtoolkit.cluster.store.ClusterMeta;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreRegistration;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.GoText;
@@ -35,17 +32,20 @@ import org.pdtoolkit.wire.pdpb.PutStoreResponse;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 
-/** Stores: who they are, how they are, and the cluster that they make up. */
+/** The RPCs for store registration, store lookup, store heartbeats and the cluster metadata. */
 public final class StoreCalls implements PdCalls {
     private final PdCluster identity;
-    private final PdScheduling cluster;
+    private final ClusterMeta meta;
     private final StoreDirectory stores;
     private final StoreRegistration registration;
     private final StoreHeartbeats heartbeats;
     private final ReplicationMode replication;
 
     /**
-     * @param replication stores are told of it, and say how far they are
+     * Creates the handlers.
+     *
+     * @param replication provides the replication status for responses, and receives the stores' DR
+     *     status
      */
     public StoreCalls(
             PdCluster identity,
@@ -54,7 +54,7 @@ public final class StoreCalls implements PdCalls {
             StoreHeartbeats heartbeats,
             ReplicationMode replication) {
         this.identity = identity;
-        this.cluster = cluster;
+        this.meta = new ClusterMeta(cluster);
         this.stores = stores;
         this.registration = new StoreRegistration(cluster, stores);
         this.heartbeats = heartbeats;
@@ -97,7 +97,8 @@ public final class StoreCalls implements PdCalls {
         if (!identity.idPool().observe(id) && !stores.knows(id)) {
             throw new Refusal(ClusterErrors.STORE_INVALID, RegionValidator.ID_TOO_LARGE);
         }
-        return cluster.change(state -> registration.decide(store))
+        return registration
+                .register(store)
                 .thenCompose(done -> replication.status())
                 .thenApply(
                         status ->
@@ -109,7 +110,8 @@ public final class StoreCalls implements PdCalls {
             throw new Refusal(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
         }
         long id = request.getStats().getStoreId();
-        // Before the checks: a store that joined after a backup is unknown to the restored cluster.
+        // Observe the ids before the checks: a restored cluster does not know a store that joined
+        // after the backup, but must not allocate its id again.
         identity.idPool().observe(id);
         identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
         if (stores.removed(id)) {
@@ -129,18 +131,7 @@ public final class StoreCalls implements PdCalls {
     }
 
     private GetClusterConfigResponse config(GetClusterConfigRequest request) {
-        Bytes record = cluster.records().get(Records.CLUSTER);
-        return GetClusterConfigResponse.newBuilder().setCluster(decoded(record)).build();
-    }
-
-    private static Cluster decoded(Bytes record) {
-        try {
-            return record == null
-                    ? Cluster.getDefaultInstance()
-                    : Cluster.parseFrom(record.asByteBuffer());
-        } catch (com.google.protobuf.InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the cluster's record is damaged", e);
-        }
+        return GetClusterConfigResponse.newBuilder().setCluster(meta.get()).build();
     }
 
     private CompletableFuture<PutClusterConfigResponse> putConfig(PutClusterConfigRequest request) {
@@ -152,15 +143,7 @@ public final class StoreCalls implements PdCalls {
                     request.hasCluster() ? GoText.of(wanted) : "<nil>",
                     Long.toUnsignedString(own));
         }
-        ValueRange.whole(0, 1024)
-                .check("max_peer_count", Integer.toUnsignedLong(wanted.getMaxPeerCount()));
-        Cluster known =
-                Cluster.newBuilder().setId(own).setMaxPeerCount(wanted.getMaxPeerCount()).build();
-        Bytes record = Bytes.wrap(known.toByteArray());
-        return cluster.change(
-                state ->
-                        new Change.Writes()
-                                .put(Records.CLUSTER, record)
-                                .answer(PutClusterConfigResponse.getDefaultInstance()));
+        return meta.put(own, wanted.getMaxPeerCount())
+                .thenApply(done -> PutClusterConfigResponse.getDefaultInstance());
     }
 }

@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.settings.ConfigEdit;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
@@ -29,7 +27,10 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.Refusal;
 
-/** The configuration: the whole of it, and the replicated settings by section. */
+/**
+ * HTTP endpoints under {@code /config}: the whole configuration, and each section of the replicated
+ * settings.
+ */
 public final class ConfigEndpoints implements HttpEndpoints {
     private static final String UPDATED = "The config is updated.";
 
@@ -40,7 +41,9 @@ public final class ConfigEndpoints implements HttpEndpoints {
     private final ConfigItems items;
 
     /**
-     * @param standard a node without any configuration
+     * Creates the endpoints.
+     *
+     * @param standard the configuration of a member with all defaults
      */
     public ConfigEndpoints(
             PdCluster cluster,
@@ -111,7 +114,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
         return shown(document -> ConfigView.section(document, name));
     }
 
-    /** Any settings of any section, by their names. All refusals of this page have one status. */
+    /** Sets settings of any section by name. As in PD, every failure has status 400. */
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         CompletableFuture<String> answer;
         try {
@@ -148,11 +151,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
         } catch (BadBody e) {
             return done(Replies.message(400, e.getMessage()));
         }
-        for (String name : values.keySet()) {
-            if (config.isTemporary("schedule." + name)) {
-                throw new Refusal(ConfigErrors.TEMPORARY_LIVES, "schedule." + name);
-            }
-        }
+
         return merged("schedule", values, UPDATED);
     }
 
@@ -162,25 +161,20 @@ public final class ConfigEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> merged(
             String section, Map<String, Object> values, String text) {
-        return changed(document -> ConfigEdit.merge(document, section, values), text);
+        return changed(config.merge(section, values), text);
     }
 
-    private CompletionStage<HttpReply> changed(UnaryOperator<ConfigDocument> edit, String text) {
-        return config.change(edit)
-                .handle(
-                        (set, failure) -> {
-                            Throwable cause =
-                                    failure == null ? null : KvException.unwrapped(failure);
-                            if (cause instanceof BadValue bad) {
-                                return bad.ofDecoder()
-                                        ? new BadBody(bad.getMessage(), 0).reply()
-                                        : Replies.coded(
-                                                500, "internal", bad.getMessage(), Replies.NO_DATA);
-                            }
-                            return cause == null
-                                    ? Replies.message(200, text)
-                                    : ClusterRoutes.failed(cause);
-                        });
+    private static CompletionStage<HttpReply> changed(CompletionStage<Void> change, String text) {
+        return change.handle(
+                (set, failure) -> {
+                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+                    if (cause instanceof BadValue bad) {
+                        return bad.ofDecoder()
+                                ? new BadBody(bad.getMessage(), 0).reply()
+                                : Replies.coded(500, "internal", bad.getMessage(), Replies.NO_DATA);
+                    }
+                    return cause == null ? Replies.message(200, text) : ClusterRoutes.failed(cause);
+                });
     }
 
     private CompletionStage<HttpReply> setLabelProperty(HttpCall call, List<String> variables) {
@@ -192,10 +186,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
         String type = input.getOrDefault("type", "");
         String key = input.getOrDefault("label-key", "");
         String value = input.getOrDefault("label-value", "");
-        return changed(
-                document ->
-                        ConfigEdit.labelProperty(document, type, key, value, action.equals("set")),
-                UPDATED);
+        return changed(config.setLabelProperty(type, key, value, action.equals("set")), UPDATED);
     }
 
     private CompletionStage<HttpReply> setClusterVersion(HttpCall call, List<String> variables) {

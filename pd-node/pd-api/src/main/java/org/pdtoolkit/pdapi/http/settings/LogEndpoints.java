@@ -15,7 +15,7 @@ import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.Refusal;
 
-/** How much the member that is asked writes into its log. */
+/** HTTP endpoint that sets the log level of the member that receives the request. */
 public final class LogEndpoints implements HttpEndpoints {
     private final PdCluster cluster;
     private final ConfigItems items;

@@ -6,12 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreChanges.NewLimit;
-import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -22,25 +19,21 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** How many peers a minute stores take in and give away. */
+/** HTTP endpoints for store limits: the number of peers added and removed per minute. */
 public final class LimitEndpoints implements HttpEndpoints {
     private static final String ADD_PEER = "add-peer";
     private static final String REMOVE_PEER = "remove-peer";
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
-    private final StoreDirectory stores;
+
     private final StoreChanges changes;
 
-    public LimitEndpoints(
-            PdCluster founded, PdScheduling cluster, StoreDirectory stores, StoreChanges changes) {
+    public LimitEndpoints(PdCluster founded, StoreChanges changes) {
         this.founded = founded;
-        this.cluster = cluster;
-        this.stores = stores;
+
         this.changes = changes;
     }
 
@@ -52,16 +45,8 @@ public final class LimitEndpoints implements HttpEndpoints {
                 .add("POST", "/store/{id}/limit", this::set);
     }
 
-    private void config(String attempt) {
-        ConfigDocument config = ConfigDocument.of(cluster.records());
-        String version = config.get(ScheduleRows.STORE_LIMIT_VERSION);
-        if (!version.equals("v1")) {
-            throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
-        }
-    }
-
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
-        config("get");
+        changes.checkLimitVersion("get");
         String asked = Query.first(call, "include_tombstone");
         boolean removed = !asked.isEmpty() && GoNumbers.flag(asked);
         Map<String, Object> shown = new TreeMap<>();
@@ -100,19 +85,17 @@ public final class LimitEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         refuseTime(call);
-        config("set");
+        changes.checkLimitVersion("set");
         long id = GoNumbers.codedId(variables.get(0));
-        if (!stores.knows(id)) {
-            throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
-        }
+        changes.checkExists(id);
         NewLimit limit = limit(JsonBody.object(call));
-        return cluster.change(state -> changes.limit(id, limit))
+        return changes.setLimit(id, limit)
                 .thenApply(done -> Replies.message(200, "The store's limit is updated."));
     }
 
     private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
         refuseTime(call);
-        config("get");
+        changes.checkLimitVersion("get");
         Map<String, Object> body = JsonBody.object(call);
         NewLimit limit = limit(body);
         Map<String, String> labels = new LinkedHashMap<>();
@@ -121,11 +104,9 @@ public final class LimitEndpoints implements HttpEndpoints {
                     .forEach((key, value) -> labels.put(key, String.valueOf(value)));
             labels.forEach(StoreEndpoints::check);
         }
-        return cluster.change(
-                        state ->
-                                body.containsKey("labels")
-                                        ? changes.limit(labels, limit)
-                                        : changes.limitAll(limit))
+        return (body.containsKey("labels")
+                        ? changes.setLimits(labels, limit)
+                        : changes.setAllLimits(limit))
                 .thenApply(done -> Replies.message(200, "Set store limit successfully."));
     }
 }

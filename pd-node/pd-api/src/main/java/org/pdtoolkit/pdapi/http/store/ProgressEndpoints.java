@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -14,19 +16,18 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.cluster.StoreProgress;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** How far stores are with taking in their share, or giving away all they have. */
+/** HTTP endpoint for the progress of stores that are Preparing or Removing. */
 public final class ProgressEndpoints implements HttpEndpoints {
     private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final StoreQueries stores;
 
-    public ProgressEndpoints(PdCluster founded, PdScheduling cluster) {
+    public ProgressEndpoints(PdCluster founded, StoreQueries stores) {
         this.founded = founded;
-        this.cluster = cluster;
+        this.stores = stores;
     }
 
     @Override
@@ -38,12 +39,8 @@ public final class ProgressEndpoints implements HttpEndpoints {
         String text = Query.first(call, "id");
         if (!text.isEmpty()) {
             long id = GoNumbers.codedQueryId(text);
-            return cluster.ask(
-                    state ->
-                            json(
-                                    state.storeLife().progress(id),
-                                    id,
-                                    "the given store ID: " + text));
+            return stores.progress(id)
+                    .thenApply(found -> json(found, id, "the given store ID: " + text));
         }
         String name = Query.first(call, "action");
         if (name.isEmpty()) {
@@ -52,7 +49,7 @@ public final class ProgressEndpoints implements HttpEndpoints {
         String missing = "the action: " + name;
         for (StoreProgress.Action action : StoreProgress.Action.values()) {
             if (text(action).equals(name)) {
-                return cluster.ask(state -> json(state.storeLife().progress(action), 0, missing));
+                return stores.progress(action).thenApply(found -> json(found, 0, missing));
             }
         }
         throw new Refusal(RequestErrors.PROGRESS_MISSING, missing);
@@ -63,12 +60,13 @@ public final class ProgressEndpoints implements HttpEndpoints {
     }
 
     /**
-     * @param store 0: the average of all
+     * Renders the progress.
+     *
+     * @param store the store id, or 0 for the average of all stores
      */
-    private static HttpReply json(StoreProgress progress, long store, String asked) {
-        if (progress == null) {
-            throw new Refusal(RequestErrors.PROGRESS_MISSING, asked);
-        }
+    private static HttpReply json(Optional<StoreProgress> found, long store, String asked) {
+        StoreProgress progress =
+                found.orElseThrow(() -> new Refusal(RequestErrors.PROGRESS_MISSING, asked));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("action", text(progress.action()));
         if (store != 0) {

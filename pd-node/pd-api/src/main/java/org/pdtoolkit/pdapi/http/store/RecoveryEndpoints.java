@@ -28,7 +28,7 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * Recovery of regions that have lost most of their voters.
+ * HTTP endpoints for unsafe recovery of regions that have lost a majority of their voters.
  *
  * <p>Source: {@code server/api/unsafe_operation.go} in PD.
  */
@@ -37,7 +37,7 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     private static final String ACCEPTED = "Request has been accepted.";
     private static final long TIMEOUT_SECONDS = 600;
 
-    /** Twice as many nanoseconds still fit a long. */
+    /** Upper bound for timeouts: twice this duration in nanoseconds still fits in a long. */
     private static final long SECONDS_MAX = Long.MAX_VALUE / 2 / 1_000_000_000;
 
     private static final DateTimeFormatter TIME =
@@ -49,7 +49,9 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     private final GoTimes times;
 
     /**
-     * @param monotonicMillis the clock by which scheduling counts
+     * Creates the endpoints.
+     *
+     * @param monotonicMillis the scheduling clock, in which event times are given
      */
     public RecoveryEndpoints(
             PdCluster founded,
@@ -101,7 +103,7 @@ public final class RecoveryEndpoints implements HttpEndpoints {
         return ids;
     }
 
-    /** The option under one of its names; null when it is not there. */
+    /** Returns an option that may be given under one of several names, or null if it is absent. */
     private static Object option(Map<String, Object> body, String... names) {
         List<String> given = new ArrayList<>();
         for (String name : names) {

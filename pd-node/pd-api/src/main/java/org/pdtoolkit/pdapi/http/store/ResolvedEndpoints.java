@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
+import org.pdtoolkit.cluster.store.ClusterTimestamps.MinResolved;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -17,23 +18,18 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.units.GoDuration;
 
-/** Up to which timestamp stores have resolved their transactions. */
+/** HTTP endpoints for the min resolved TS. */
 public final class ResolvedEndpoints implements HttpEndpoints {
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
+
     private final ClusterTimestamps timestamps;
 
-    public ResolvedEndpoints(
-            PdCluster founded, PdScheduling cluster, ClusterTimestamps timestamps) {
+    public ResolvedEndpoints(PdCluster founded, ClusterTimestamps timestamps) {
         this.founded = founded;
-        this.cluster = cluster;
+
         this.timestamps = timestamps;
     }
 
@@ -46,55 +42,32 @@ public final class ResolvedEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
         long id = GoNumbers.id(variables.get(0));
-        return timestamps.minResolved(id).thenCompose(smallest -> reply(smallest, null));
-    }
-
-    /** The parameter scope asks for single stores too: {@code cluster}, or their ids. */
-    private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
-        String scope = Query.first(call, "scope");
-        if (scope.isEmpty()) {
-            return timestamps.minResolved().thenCompose(smallest -> reply(smallest, null));
-        }
-        if (scope.equals("cluster")) {
-            return cluster.ask(
-                            state ->
-                                    state.cluster().stores().all().stream().map(Store::id).toList())
-                    .thenCompose(timestamps::minResolved)
-                    .thenCombine(timestamps.minResolved(), Map::entry)
-                    .thenCompose(both -> reply(both.getValue(), both.getKey()));
-        }
-        List<Long> ids = Arrays.stream(scope.split(",", -1)).map(GoNumbers::id).toList();
-        return timestamps
-                .minResolved(ids)
-                .thenCompose(
-                        stores ->
-                                reply(
-                                        stores.values().stream()
-                                                .min(Long::compareUnsigned)
-                                                .orElse(ClusterTimestamps.NONE),
-                                        stores));
+        return timestamps.ofStores(List.of(id)).thenApply(found -> reply(found, false));
     }
 
     /**
-     * @param stores null: single stores were not asked for
+     * The {@code scope} parameter adds per-store values: it is {@code cluster} or a list of store
+     * ids.
      */
-    private CompletionStage<HttpReply> reply(long smallest, Map<Long, Long> stores) {
-        return cluster.ask(
-                state -> {
-                    long interval =
-                            state.cluster()
-                                    .settings()
-                                    .millis(Setting.MIN_RESOLVED_TS_PERSISTENCE_INTERVAL);
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    if (interval != 0) {
-                        json.put("is_real_time", true);
-                    }
-                    json.put("min_resolved_ts", unsigned(smallest));
-                    json.put(
-                            "persist_interval", GoDuration.formatNanos(interval * NANOS_PER_MILLI));
-                    json.put("stores_min_resolved_ts", stores == null ? null : byText(stores));
-                    return Replies.tree(200, json);
-                });
+    private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
+        String scope = Query.first(call, "scope");
+        CompletionStage<MinResolved> result =
+                scope.isEmpty() || scope.equals("cluster")
+                        ? timestamps.ofCluster(!scope.isEmpty())
+                        : timestamps.ofStores(
+                                Arrays.stream(scope.split(",", -1)).map(GoNumbers::id).toList());
+        return result.thenApply(found -> reply(found, !scope.isEmpty()));
+    }
+
+    private static HttpReply reply(MinResolved found, boolean withStores) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        if (found.persistIntervalMillis() != 0) {
+            json.put("is_real_time", true);
+        }
+        json.put("min_resolved_ts", unsigned(found.timestamp()));
+        json.put("persist_interval", GoDuration.formatMillis(found.persistIntervalMillis()));
+        json.put("stores_min_resolved_ts", withStores ? byText(found.byStore()) : null);
+        return Replies.tree(200, json);
     }
 
     private static Map<String, Object> byText(Map<Long, Long> stores) {

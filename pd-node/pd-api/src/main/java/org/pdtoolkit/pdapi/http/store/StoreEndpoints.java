@@ -1,7 +1,5 @@
 package org.pdtoolkit.pdapi.http.store;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,14 +7,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.pdtoolkit.cluster.record.LabelFormat;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.store.StoreChanges;
-import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreQueries;
+import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadBody;
@@ -28,17 +24,12 @@ import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.RequestPattern;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
-import org.pdtoolkit.wire.metapb.Store;
-import org.pdtoolkit.wire.metapb.StoreLabel;
 
 /**
- * Stores, one and all: their state, labels and weights. For their limits see {@link
+ * HTTP endpoints that list stores and change their state, labels and weights. See also {@link
  * LimitEndpoints}.
  */
 public final class StoreEndpoints implements HttpEndpoints {
@@ -47,25 +38,13 @@ public final class StoreEndpoints implements HttpEndpoints {
     private static final String ENGINE = "engine";
 
     private final PdCluster founded;
-    private final PdScheduling cluster;
-    private final StoreDirectory stores;
+    private final StoreQueries stores;
     private final StoreChanges changes;
-    private final LongSupplier unixNanos;
 
-    /**
-     * @param founded tells whether there is a cluster
-     */
-    public StoreEndpoints(
-            PdCluster founded,
-            PdScheduling cluster,
-            StoreDirectory stores,
-            StoreChanges changes,
-            LongSupplier unixNanos) {
+    public StoreEndpoints(PdCluster founded, StoreQueries stores, StoreChanges changes) {
         this.founded = founded;
-        this.cluster = cluster;
         this.stores = stores;
         this.changes = changes;
-        this.unixNanos = unixNanos;
     }
 
     @Override
@@ -86,35 +65,15 @@ public final class StoreEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
         long id = GoNumbers.codedId(variables.get(0));
-        return cluster.ask(
-                        state -> {
-                            Store store = stores.get(id);
-                            if (store == null) {
-                                throw new Refusal(
-                                        RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
-                            }
-                            return json(state).of(store);
-                        })
-                .thenApply(store -> Replies.tree(200, store));
+        return stores.status(id).thenApply(store -> Replies.tree(200, StoreJson.of(store)));
     }
 
-    private StoreJson json(Scheduling state) {
-        return new StoreJson(state.cluster(), stores, unixNanos.getAsLong());
-    }
-
-    private CompletionStage<HttpReply> listed(BiPredicate<StoreJson, Store> wanted) {
-        return cluster.ask(
-                        state -> {
-                            StoreJson json = json(state);
-                            List<Map<String, Object>> found = new ArrayList<>();
-                            for (Store store : stores.all()) {
-                                if (wanted.test(json, store)) {
-                                    found.add(json.of(store));
-                                }
-                            }
-                            return StoreJson.list(found);
-                        })
-                .thenApply(list -> Replies.tree(200, list));
+    private CompletionStage<HttpReply> listed(Predicate<StoreStatus> wanted) {
+        return stores.all()
+                .thenApply(
+                        all ->
+                                Replies.tree(
+                                        200, StoreJson.list(all.stream().filter(wanted).toList())));
     }
 
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
@@ -127,10 +86,12 @@ public final class StoreEndpoints implements HttpEndpoints {
             states.add(state);
         }
         Set<Long> shown = states.isEmpty() ? Set.of(0L, 1L) : states;
-        return listed((json, store) -> shown.contains((long) store.getStateValue()));
+        return listed(store -> shown.contains((long) store.meta().getStateValue()));
     }
 
-    /** This page alone answers 500 to what is no number. */
+    /**
+     * Parses a state number. As in PD, this endpoint responds with 500, not 400, to a non-number.
+     */
     private static long number(String text) {
         try {
             return GoNumbers.whole(text);
@@ -150,54 +111,44 @@ public final class StoreEndpoints implements HttpEndpoints {
         }
         states.remove("");
         return listed(
-                (json, store) ->
+                store ->
                         states.isEmpty()
-                                || states.contains(json.state(store).toLowerCase(Locale.ROOT)));
+                                || states.contains(store.stateName().toLowerCase(Locale.ROOT)));
     }
 
     private CompletionStage<HttpReply> byLabel(HttpCall call, List<String> variables) {
         Predicate<String> key = pattern(Query.first(call, "name"));
         Predicate<String> value = pattern(Query.first(call, "value"));
         return listed(
-                (json, store) ->
-                        store.getLabelsList().stream()
+                store ->
+                        store.meta().getLabelsList().stream()
                                 .anyMatch(
                                         label ->
                                                 key.test(label.getKey())
                                                         && value.test(label.getValue())));
     }
 
-    /** A part that matches is enough, whatever its case. */
+    /** Compiles a case-insensitive pattern that matches any substring. */
     static Predicate<String> pattern(String regex) {
         return RequestPattern.compile("(?i)" + regex);
     }
 
     private CompletionStage<HttpReply> labels(HttpCall call, List<String> variables) {
-        return cluster.ask(
-                        state -> {
-                            Map<String, StoreLabel> distinct = new LinkedHashMap<>();
-                            for (Store store : stores.all()) {
-                                for (StoreLabel label : store.getLabelsList()) {
-                                    distinct.putIfAbsent(
-                                            (label.getKey() + "=" + label.getValue())
-                                                    .toLowerCase(Locale.ROOT),
-                                            label);
-                                }
-                            }
-                            return StoreJson.labels(List.copyOf(distinct.values()));
-                        })
-                .thenApply(labels -> Replies.tree(200, labels.isEmpty() ? null : labels));
+        return stores.labels()
+                .thenApply(
+                        labels ->
+                                Replies.tree(
+                                        200, labels.isEmpty() ? null : StoreJson.labels(labels)));
     }
 
-    private CompletionStage<HttpReply> changed(
-            Function<Scheduling, Change<Void>> change, String answer) {
-        return cluster.change(change).thenApply(done -> Replies.message(200, answer));
+    private static CompletionStage<HttpReply> changed(CompletionStage<Void> change, String answer) {
+        return change.thenApply(done -> Replies.message(200, answer));
     }
 
     private CompletionStage<HttpReply> remove(HttpCall call, List<String> variables) {
         long id = GoNumbers.codedId(variables.get(0));
         boolean force = Query.has(call, "force");
-        return changed(state -> changes.remove(state, id, force), "The store is set as Offline.");
+        return changed(changes.remove(id, force), "The store is set as Offline.");
     }
 
     private CompletionStage<HttpReply> setState(HttpCall call, List<String> variables) {
@@ -205,8 +156,8 @@ public final class StoreEndpoints implements HttpEndpoints {
         String wanted = Query.first(call, "state");
         String answer = "The store's state is updated.";
         return switch (wanted.toLowerCase(Locale.ROOT)) {
-            case "up" -> changed(state -> changes.keep(id), answer);
-            case "offline" -> changed(state -> changes.remove(state, id, false), answer);
+            case "up" -> changed(changes.cancelRemoval(id), answer);
+            case "offline" -> changed(changes.remove(id, false), answer);
             default -> throw new Refusal(RequestErrors.STORE_STATE, wanted);
         };
     }
@@ -219,8 +170,7 @@ public final class StoreEndpoints implements HttpEndpoints {
         }
         labels.forEach(StoreEndpoints::check);
         boolean only = Query.has(call, "force");
-        return changed(
-                state -> changes.label(state, id, labels, only), "The store's label is updated.");
+        return changed(changes.setLabels(id, labels, only), "The store's label is updated.");
     }
 
     static void check(String key, String value) {
@@ -244,7 +194,7 @@ public final class StoreEndpoints implements HttpEndpoints {
             throw new BadBody(RequestErrors.LABEL_FIXED.text(ENGINE), 0);
         }
         return changed(
-                state -> changes.unlabel(state, id, key),
+                changes.deleteLabel(id, key),
                 "The label " + key + " is deleted for store " + Long.toUnsignedString(id) + ".");
     }
 
@@ -265,11 +215,11 @@ public final class StoreEndpoints implements HttpEndpoints {
             weights.put(name, weight.doubleValue());
         }
         return changed(
-                state -> changes.weigh(id, weights.get("leader"), weights.get("region")),
+                changes.setWeights(id, weights.get("leader"), weights.get("region")),
                 "The store's weight is updated.");
     }
 
     private CompletionStage<HttpReply> forgetRemoved(HttpCall call, List<String> variables) {
-        return changed(changes::forgetRemoved, "Remove tombstone successfully.");
+        return changed(changes.removeTombstones(), "Remove tombstone successfully.");
     }
 }

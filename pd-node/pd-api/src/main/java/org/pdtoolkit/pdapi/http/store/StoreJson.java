@@ -5,76 +5,41 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
-import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Scores;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.region.StoreRegions;
-import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
-import org.pdtoolkit.wire.metapb.StoreState;
 import org.pdtoolkit.wire.pdpb.SlowTrend;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
- * A store as PD shows it: what it says of itself, and how much it holds. Thread: "regions".
+ * Renders a {@link StoreStatus} as PD's JSON.
  *
  * <p>Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}.
  */
 final class StoreJson {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    private final Cluster cluster;
-    private final StoreDirectory stores;
-    private final long nowNanos;
+    private StoreJson() {}
 
-    /**
-     * @param nowNanos unix time
-     */
-    StoreJson(Cluster cluster, StoreDirectory stores, long nowNanos) {
-        this.cluster = cluster;
-        this.stores = stores;
-        this.nowNanos = nowNanos;
-    }
-
-    /** In the form of {@link org.pdtoolkit.wire.JsonTree}. */
-    Map<String, Object> of(Store store) {
+    /** Returns the store as a {@link org.pdtoolkit.wire.JsonTree} value. */
+    static Map<String, Object> of(StoreStatus store) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("store", meta(store));
+        json.put("store", meta(store.meta(), store.stateName()));
         json.put("status", status(store));
         return json;
     }
 
-    static Map<String, Object> list(List<Map<String, Object>> stores) {
+    static Map<String, Object> list(List<StoreStatus> stores) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("count", (long) stores.size());
-        json.put("stores", stores);
+        json.put("stores", stores.stream().map(StoreJson::of).toList());
         return json;
     }
 
-    /** The state, or how long the store has been silent if it should not be. */
-    String state(Store store) {
-        if (store.getState() == StoreState.Up) {
-            long silentMillis =
-                    Math.min(
-                            (nowNanos - store.getLastHeartbeat()) / NANOS_PER_MILLI,
-                            cluster.stores().get(store.getId()).silentMillis(cluster.now()));
-            if (silentMillis > cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME)) {
-                return "Down";
-            }
-            if (silentMillis > org.pdtoolkit.schedule.store.Store.DISCONNECTED_MILLIS) {
-                return "Disconnected";
-            }
-        }
-        return store.getState().name();
-    }
-
-    private Map<String, Object> meta(Store store) {
+    private static Map<String, Object> meta(Store store, String stateName) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", store.getId());
         put(json, "address", store.getAddress());
@@ -91,7 +56,7 @@ final class StoreJson {
         put(json, "last_heartbeat", store.getLastHeartbeat());
         put(json, "physically_destroyed", store.getPhysicallyDestroyed());
         put(json, "node_state", (long) store.getNodeStateValue());
-        json.put("state_name", state(store));
+        json.put("state_name", stateName);
         return json;
     }
 
@@ -106,32 +71,24 @@ final class StoreJson {
         return list;
     }
 
-    /** Leaves out what is empty, zero or false. */
+    /** Adds a field unless it is empty, zero or false, like Go's {@code omitempty}. */
     private static void put(Map<String, Object> json, String name, Object value) {
         if (!value.equals("") && !value.equals(0L) && !value.equals(false)) {
             json.put(name, value);
         }
     }
 
-    private Map<String, Object> status(Store meta) {
-        StoreStats stats = stores.stats(meta.getId());
-        org.pdtoolkit.schedule.store.Store store = cluster.stores().get(meta.getId());
-        StoreRegions regions = cluster.regions().on(meta.getId());
+    private static Map<String, Object> status(StoreStatus store) {
+        StoreStats stats = store.stats();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("capacity", ByteSize.formatLikePd(stats.getCapacity()));
         json.put("available", ByteSize.formatLikePd(stats.getAvailable()));
         json.put("used_size", ByteSize.formatLikePd(stats.getUsedSize()));
-        json.put("leader_count", (long) regions.count(Part.LEADER));
-        json.put("leader_weight", store.leaderWeight());
-        json.put("leader_score", Scores.leader(cluster, store, 0));
-        json.put("leader_size", regions.sizeMib(Part.LEADER));
-        json.put("region_count", (long) regions.count());
-        json.put("region_weight", store.regionWeight());
-        json.put("region_score", Scores.region(cluster, store, 0));
-        json.put("region_size", regions.sizeMib());
-        put(json, "learner_count", (long) regions.count(Part.LEARNER));
-        put(json, "witness_count", (long) regions.count(Part.WITNESS));
-        put(json, "pending_peer_count", (long) regions.count(Part.PENDING));
+        putLoad(json, "leader", store.leaders());
+        putLoad(json, "region", store.regions());
+        put(json, "learner_count", store.learnerCount());
+        put(json, "witness_count", store.witnessCount());
+        put(json, "pending_peer_count", store.pendingPeerCount());
         put(json, "slow_score", stats.getSlowScore());
         if (stats.getNetworkSlowScoresCount() > 0) {
             Map<String, Object> scores = new TreeMap<>();
@@ -145,10 +102,17 @@ final class StoreJson {
         put(json, "sending_snap_count", (long) stats.getSendingSnapCount());
         put(json, "receiving_snap_count", (long) stats.getReceivingSnapCount());
         put(json, "is_busy", stats.getIsBusy());
-        times(json, meta);
+        times(json, store.meta());
         put(json, "pause_leader_transfer_in", store.leaderInPaused());
         put(json, "pause_leader_transfer_out", store.leaderOutPaused());
         return json;
+    }
+
+    private static void putLoad(Map<String, Object> json, String kind, StoreStatus.Load load) {
+        json.put(kind + "_count", load.count());
+        json.put(kind + "_weight", load.weight());
+        json.put(kind + "_score", load.score());
+        json.put(kind + "_size", load.sizeMib());
     }
 
     private static Map<String, Object> trend(SlowTrend trend) {

@@ -39,7 +39,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
 import org.pdtoolkit.wire.raft_serverpb.RaftLocalState;
 import org.pdtoolkit.wire.raft_serverpb.RegionLocalState;
 
-/** Store 1 is there, 2 and 3 have been silent for long. */
+/** Tests unsafe recovery with store 1 connected and stores 2 and 3 disconnected. */
 class RecoveryEndpointsTest {
     private static final String PATH = "/admin/unsafe/remove-failed-stores";
     private static final String ACCEPTED = "200 \"Request has been accepted.\"";
@@ -71,7 +71,7 @@ class RecoveryEndpointsTest {
         new RecoveryEndpoints(placement, requests, () -> 0, () -> 60_000).addTo(router);
     }
 
-    /** Of store 1. */
+    /** Sends a heartbeat from store 1. */
     private StoreHeartbeatResponse.Builder heartbeat(StoreReport report) {
         StoreHeartbeatRequest.Builder request =
                 StoreHeartbeatRequest.newBuilder().setStats(StoreStats.newBuilder().setStoreId(1));
@@ -156,7 +156,7 @@ class RecoveryEndpointsTest {
                 answer("POST", "/abort", "null"));
     }
 
-    /** A region with one peer on each store. */
+    /** Returns a report of one region that has a peer on each store. */
     private static StoreReport report(long step) {
         Region.Builder region =
                 Region.newBuilder()

@@ -1,0 +1,128 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Scores;
+import org.pdtoolkit.schedule.cluster.StoreProgress;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.StoreRegions;
+import org.pdtoolkit.schedule.region.StoreRegions.Part;
+import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.RequestErrors;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreLabel;
+import org.pdtoolkit.wire.metapb.StoreState;
+
+/**
+ * Reads the status, labels and progress of stores.
+ *
+ * <p>Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class StoreQueries {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+    private final LongSupplier unixNanos;
+
+    public StoreQueries(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.unixNanos = unixNanos;
+    }
+
+    /** Returns the status of a store. Fails with a {@link Refusal} if the store is unknown. */
+    public CompletableFuture<StoreStatus> status(long id) {
+        return cluster.ask(
+                state -> {
+                    Store store = stores.get(id);
+                    if (store == null) {
+                        throw new Refusal(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+                    }
+                    return status(state.cluster(), store);
+                });
+    }
+
+    /** Returns the status of all stores, including tombstones, sorted by id. */
+    public CompletableFuture<List<StoreStatus>> all() {
+        return cluster.ask(
+                state ->
+                        stores.all().stream()
+                                .map(store -> status(state.cluster(), store))
+                                .toList());
+    }
+
+    private StoreStatus status(Cluster state, Store meta) {
+        org.pdtoolkit.schedule.store.Store store = state.stores().get(meta.getId());
+        StoreRegions regions = state.regions().on(meta.getId());
+        return new StoreStatus(
+                meta,
+                stateName(state, meta),
+                stores.stats(meta.getId()),
+                new StoreStatus.Load(
+                        regions.count(Part.LEADER),
+                        regions.sizeMib(Part.LEADER),
+                        store.leaderWeight(),
+                        Scores.leader(state, store, 0)),
+                new StoreStatus.Load(
+                        regions.count(),
+                        regions.sizeMib(),
+                        store.regionWeight(),
+                        Scores.region(state, store, 0)),
+                regions.count(Part.LEARNER),
+                regions.count(Part.WITNESS),
+                regions.count(Part.PENDING),
+                store.leaderInPaused(),
+                store.leaderOutPaused());
+    }
+
+    private String stateName(Cluster state, Store store) {
+        if (store.getState() == StoreState.Up) {
+            long silentMillis =
+                    Math.min(
+                            (unixNanos.getAsLong() - store.getLastHeartbeat()) / NANOS_PER_MILLI,
+                            state.stores().get(store.getId()).silentMillis(state.now()));
+            if (silentMillis > state.settings().millis(Setting.MAX_STORE_DOWN_TIME)) {
+                return "Down";
+            }
+            if (silentMillis > org.pdtoolkit.schedule.store.Store.DISCONNECTED_MILLIS) {
+                return "Disconnected";
+            }
+        }
+        return store.getState().name();
+    }
+
+    /** Returns the distinct labels of all stores, compared case-insensitively. */
+    public CompletableFuture<List<StoreLabel>> labels() {
+        return cluster.ask(
+                state -> {
+                    Map<String, StoreLabel> distinct = new LinkedHashMap<>();
+                    for (Store store : stores.all()) {
+                        for (StoreLabel label : store.getLabelsList()) {
+                            String pair = label.getKey() + "=" + label.getValue();
+                            distinct.putIfAbsent(pair.toLowerCase(Locale.ROOT), label);
+                        }
+                    }
+                    return List.copyOf(distinct.values());
+                });
+    }
+
+    /** Returns the progress of a store that is Preparing or Removing; empty for any other store. */
+    public CompletableFuture<Optional<StoreProgress>> progress(long id) {
+        return cluster.ask(state -> Optional.ofNullable(state.storeLife().progress(id)));
+    }
+
+    /** Returns the average progress of the stores with this action; empty if there are none. */
+    public CompletableFuture<Optional<StoreProgress>> progress(StoreProgress.Action action) {
+        return cluster.ask(state -> Optional.ofNullable(state.storeLife().progress(action)));
+    }
+}
