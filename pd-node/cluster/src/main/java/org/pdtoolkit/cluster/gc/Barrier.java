@@ -3,25 +3,25 @@ package org.pdtoolkit.cluster.gc;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Keeps what can be read at a timestamp, and everything newer, from garbage collection. Old clients
- * call it a service safe point.
+ * A GC barrier: prevents garbage collection of the data visible at {@code ts} and later. Legacy
+ * clients call it a service safe point.
  *
  * @param id unique in its scope; any bytes, not necessarily UTF-8
- * @param ts unsigned
- * @param expirySeconds unix time; {@link #NEVER} for one that stays until it is deleted
+ * @param ts the unsigned timestamp
+ * @param expirySeconds the Unix time of expiry, or {@link #NEVER}
  */
 public record Barrier(Bytes id, long ts, long expirySeconds) {
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final long MILLIS = 1_000;
 
-    /** PD counts a lifetime in nanoseconds; one that does not fit into 63 bits has no end. */
+    /** PD holds a TTL in nanoseconds, and treats a TTL that exceeds 63 bits as infinite. */
     private static final long TTL_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000;
 
     /**
-     * A new barrier, which lives at least as long as asked for.
+     * Creates a barrier that expires no earlier than {@code ttlSeconds} from now.
      *
-     * @param ttlSeconds more than 0
+     * @param ttlSeconds must be positive
      */
     static Barrier lasting(Bytes id, long ts, long ttlSeconds, long nowMillis) {
         return ttlSeconds > TTL_SECONDS_MAX
@@ -29,17 +29,22 @@ public record Barrier(Bytes id, long ts, long expirySeconds) {
                 : new Barrier(id, ts, roundedUpSeconds(nowMillis) + ttlSeconds);
     }
 
-    /** Stands in for a record that cannot be parsed: blocks every advance until it is removed. */
+    /**
+     * Returns a placeholder for a record that cannot be parsed. It blocks GC until it is removed.
+     */
     public static Barrier unreadable(Bytes id) {
         return new Barrier(id, 0, NEVER);
     }
 
-    /** Compares in seconds, because a stored expiry may overflow in milliseconds. */
+    /**
+     * Returns whether the barrier has expired. Compares seconds, because milliseconds could
+     * overflow.
+     */
     public boolean expired(long nowMillis) {
         return roundedUpSeconds(nowMillis) > expirySeconds;
     }
 
-    /** Whole seconds that are left, or {@link #NEVER}. */
+    /** Returns the remaining TTL in whole seconds, or {@link #NEVER}. */
     public long ttlSeconds(long nowMillis) {
         return expirySeconds == NEVER
                 ? NEVER

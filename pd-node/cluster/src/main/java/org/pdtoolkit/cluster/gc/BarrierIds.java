@@ -4,7 +4,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.Refusal;
 
-/** Barrier and service ids, which are arbitrary bytes. */
+/** Validates and formats barrier and service ids, which are arbitrary bytes. */
 public final class BarrierIds {
     static final int BYTES_MAX = 4_096;
 

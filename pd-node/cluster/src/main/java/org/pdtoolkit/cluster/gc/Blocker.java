@@ -3,9 +3,9 @@ package org.pdtoolkit.cluster.gc;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What holds the transaction safe point back.
+ * A barrier or TiDB transaction that prevents the txn safe point from advancing.
  *
- * @param id of the barrier, or the server's name for itself
+ * @param id the barrier id, or the id of the TiDB server
  * @param expirySeconds as in {@link Barrier}
  */
 public record Blocker(Kind kind, Bytes id, long ts, long expirySeconds) {

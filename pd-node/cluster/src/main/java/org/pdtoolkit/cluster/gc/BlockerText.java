@@ -6,18 +6,18 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.pdtoolkit.wire.GoQuote;
 
-/** What stands in the way of garbage collection, in the words that operators know. */
+/** Formats a {@link Blocker} as PD does in {@code blocker_description}. */
 public final class BlockerText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss Z 'UTC'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    /** The end of the year 9999; a later expiry is shown as none. */
+    /** The end of the year 9999. A later expiry is shown as {@code <nil>}. */
     private static final long LAST_DATE_SECONDS = 253_402_300_799L;
 
     private BlockerText() {}
 
-    /** Empty when nothing is in the way. */
+    /** Returns the description of the blocker, or an empty string if there is none. */
     public static String of(GcRules.TxnAdvance advance) {
         return advance.blocker().map(blocker -> text(blocker, advance.reached())).orElse("");
     }

@@ -3,10 +3,10 @@ package org.pdtoolkit.cluster.gc;
 import java.util.Objects;
 
 /**
- * A decision of {@link GcRules}.
+ * The result of a {@link GcRules} operation.
  *
- * @param next the state that is to be stored
- * @param answer what the caller is told once it is
+ * @param next the state to persist
+ * @param answer the value to return to the caller after the state is persisted
  */
 public record GcChange<T>(GcState next, T answer) {
     public GcChange {

@@ -24,8 +24,8 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * Keys and values of garbage collection. The transaction safe point stands outside of PD's own
- * keys: TiDB and its clients read it there themselves.
+ * Reads and encodes the stored GC state. The txn safe point is stored outside PD's key prefix,
+ * where TiDB and its clients read it directly.
  *
  * <p>Source: PD's {@code pkg/storage/endpoint/gc_states.go}.
  */
@@ -43,7 +43,7 @@ final class GcRecords {
         this.unreadable = unreadable;
     }
 
-    /** Decimal; every change of anything here raises it. */
+    /** Returns the key of the counter that every change of the GC state increments. */
     Bytes revision() {
         return kv.key("gc/gc_state_revision");
     }
@@ -80,7 +80,7 @@ final class GcRecords {
         return String.format(Locale.ROOT, "%08d", scope.keyspaceId());
     }
 
-    /** Reads the txn safe point alone. */
+    /** Reads only the txn safe point. */
     long readTxnSafePoint(GcScope scope, StoreSnapshot store) {
         KeyValue pair = store.get(txnSafePoint(scope));
         return pair == null ? 0 : decimal(pair);
@@ -114,7 +114,10 @@ final class GcRecords {
         }
     }
 
-    /** Takes each id from the key, because the JSON value cannot hold arbitrary bytes. */
+    /**
+     * Reads the selected barriers. Ids come from the keys, because JSON cannot hold arbitrary
+     * bytes.
+     */
     private Map<Bytes, Barrier> readBarriers(
             Bytes prefix,
             BarrierSelection selection,
@@ -149,7 +152,10 @@ final class GcRecords {
         return new Barrier(id, timestamp(fields, "barrier_ts"), expiry(fields, "expiration_time"));
     }
 
-    /** A session that reports 0 has no transaction, and must not hide those that have. */
+    /**
+     * Returns the TiDB server with the oldest transaction. A start TS of 0 means none and is
+     * skipped.
+     */
     private static Optional<GcState.Session> oldestSession(GcScope scope, StoreSnapshot store) {
         Bytes prefix = sessions(scope);
         List<GcState.Session> sessions = new ArrayList<>();
@@ -165,7 +171,10 @@ final class GcRecords {
         return number(pair, DECIMAL);
     }
 
-    /** Some of these keys are written by clients. */
+    /**
+     * Parses an unsigned number. The value may be malformed, because clients write some of these
+     * keys.
+     */
     private static long number(KeyValue pair, int radix) {
         String text = pair.value().toUtf8();
         try {
@@ -206,10 +215,10 @@ final class GcRecords {
         if (value == null || value instanceof Long) {
             return value instanceof Long seconds && seconds > 0 ? seconds : Barrier.NEVER;
         }
-        throw new IllegalArgumentException(name + " is not a unix time");
+        throw new IllegalArgumentException(name + " is not a Unix time");
     }
 
-    /** What has to be written when {@code before} becomes {@code after}. */
+    /** Returns the writes that turn the stored state {@code before} into {@code after}. */
     List<Op> writes(GcScope scope, GcState before, GcState after) {
         List<Op> writes = new ArrayList<>();
         if (before.txnSafePoint() != after.txnSafePoint()) {

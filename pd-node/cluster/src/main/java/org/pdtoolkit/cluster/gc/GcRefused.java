@@ -2,25 +2,25 @@ package org.pdtoolkit.cluster.gc;
 
 import java.util.List;
 
-/** A request that would break a promise of garbage collection, or makes no sense. */
+/** Thrown if a request is invalid or would violate an invariant of {@link GcRules}. */
 public final class GcRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why; behind it the arguments in their order. */
+    /** The violated rule. Each constant documents its {@link #arguments} in order. */
     public enum Reason {
-        /** Current value, asked for. */
+        /** Arguments: current txn safe point, target. */
         TXN_SAFE_POINT_DECREASES,
-        /** Current value, asked for. */
+        /** Arguments: current GC safe point, target. */
         GC_SAFE_POINT_DECREASES,
-        /** Current value, asked for, transaction safe point. */
+        /** Arguments: current GC safe point, target, txn safe point. */
         GC_SAFE_POINT_BEYOND_TXN,
-        /** Timestamp of the barrier, transaction safe point. */
+        /** Arguments: barrier timestamp, txn safe point. */
         BARRIER_TOO_LATE,
-        /** Timestamp of the barrier, transaction safe point, whose it is. */
+        /** Arguments: barrier timestamp, txn safe point, keyspace of that safe point. */
         GLOBAL_BARRIER_TOO_LATE,
-        /** The id. */
+        /** Argument: the barrier id. */
         BARRIER_ID_RESERVED,
-        /** Name of the argument that makes no sense, its value. */
+        /** Arguments: name and value of the invalid parameter. */
         ARGUMENT
     }
 

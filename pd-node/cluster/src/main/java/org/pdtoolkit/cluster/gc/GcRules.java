@@ -14,39 +14,39 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * What may become of the safe points and barriers. These hold after every change:
+ * The state transitions of safe points and barriers. Every transition preserves these invariants:
  *
  * <ul>
  *   <li>neither safe point ever decreases;
- *   <li>the GC safe point is not beyond the transaction safe point;
- *   <li>the transaction safe point does not move past a barrier that lives.
+ *   <li>the GC safe point does not exceed the txn safe point;
+ *   <li>the txn safe point does not advance past an unexpired barrier.
  * </ul>
  *
- * <p>Old servers and clients could store a barrier behind the transaction safe point. Such a one
- * stops the safe point where it is.
+ * <p>Older servers and clients could store a barrier below the txn safe point. Such a barrier holds
+ * the txn safe point at its current value.
  *
  * <p>Source: the constraints at the top of PD's {@code pkg/gc/gc_state_manager.go}.
  */
 public final class GcRules {
     /**
-     * The barrier that older servers kept for the collector itself. It holds nothing back; it
-     * follows the transaction safe point, so that such a server could take over again.
+     * Id of the service safe point that older PD servers kept for TiDB's GC worker. It blocks
+     * nothing, but is kept equal to the txn safe point so that an older server could take over.
      */
     public static final Bytes COLLECTOR = Bytes.utf8("gc_worker");
 
     private GcRules() {}
 
     /**
-     * How far the transaction safe point came.
+     * The txn safe point before and after an advance.
      *
-     * @param blocker absent when nothing stood in the way
+     * @param blocker empty if the target was reached without a blocker
      */
     public record TxnAdvance(long before, long reached, Optional<Blocker> blocker) {}
 
     /**
-     * A transaction safe point.
+     * A txn safe point and its keyspace.
      *
-     * @param owner whose it is, for the text of a refusal
+     * @param owner describes the keyspace in error messages
      */
     public record OwnedTxnSafePoint(long ts, String owner) {}
 
@@ -54,8 +54,8 @@ public final class GcRules {
     public record Advance(long before, long reached) {}
 
     /**
-     * Moves the transaction safe point to {@code target}, or as far as barriers let it; removes
-     * barriers that have run out.
+     * Advances the txn safe point to {@code target} or to the oldest blocker, and removes expired
+     * barriers.
      */
     public static GcChange<TxnAdvance> advanceTxnSafePoint(
             GcState state, long target, long nowMillis) {
@@ -85,7 +85,7 @@ public final class GcRules {
         return living;
     }
 
-    /** The oldest of all that is older than {@code target}. */
+    /** Returns the oldest barrier or TiDB transaction that is older than {@code target}. */
     private static Optional<Blocker> blocker(
             Map<Bytes, Barrier> barriers,
             GcState state,
@@ -113,7 +113,7 @@ public final class GcRules {
         return Optional.ofNullable(oldest);
     }
 
-    /** Moves the GC safe point. */
+    /** Advances the GC safe point to {@code target}. */
     public static GcChange<Advance> advanceGcSafePoint(GcState state, long target) {
         long before = state.gcSafePoint();
         if (less(target, before)) {
@@ -129,7 +129,7 @@ public final class GcRules {
         return new GcChange<>(state.withGcSafePoint(target), new Advance(before, target));
     }
 
-    /** The same for old clients: a smaller value changes nothing and is no error. */
+    /** Like {@link #advanceGcSafePoint}, but ignores a smaller target, as legacy clients expect. */
     public static GcChange<Advance> raiseGcSafePoint(GcState state, long target) {
         long before = state.gcSafePoint();
         return less(target, before)
@@ -137,7 +137,7 @@ public final class GcRules {
                 : advanceGcSafePoint(state, target);
     }
 
-    /** Sets a barrier, over one with the same id, which may have been newer. */
+    /** Sets a barrier, replacing any barrier with the same id, even one with a later timestamp. */
     public static GcChange<Barrier> setBarrier(
             GcState state, Bytes id, long ts, long ttlSeconds, long nowMillis) {
         requireLifetime(ttlSeconds);
@@ -149,22 +149,25 @@ public final class GcRules {
         return new GcChange<>(state.withBarriers(with(state.barriers(), barrier)), barrier);
     }
 
-    /** Deletes a barrier; the answer has the one that was there. */
+    /** Deletes a barrier. The result is the deleted barrier, if any. */
     public static GcChange<Optional<Barrier>> deleteBarrier(GcState state, Bytes id) {
         requireId(id);
         return removeService(state, id);
     }
 
-    /** The same for an old service, the collector too: its barrier holds nothing back. */
+    /**
+     * Like {@link #deleteBarrier}, but also accepts {@link #COLLECTOR}, whose barrier blocks
+     * nothing.
+     */
     public static GcChange<Optional<Barrier>> removeService(GcState state, Bytes id) {
         Optional<Barrier> deleted = Optional.ofNullable(state.barriers().get(id));
         return new GcChange<>(state.withBarriers(without(state.barriers(), id)), deleted);
     }
 
     /**
-     * Sets a barrier for the whole cluster.
+     * Sets a global barrier, which applies to all keyspaces.
      *
-     * @param newest the largest transaction safe point of all scopes
+     * @param newest the largest txn safe point of all scopes
      */
     public static GcChange<Barrier> setGlobalBarrier(
             GcState state,
@@ -184,7 +187,7 @@ public final class GcRules {
                 state.withGlobalBarriers(with(state.globalBarriers(), barrier)), barrier);
     }
 
-    /** Deletes a barrier of the whole cluster; the answer has the one that was there. */
+    /** Deletes a global barrier. The result is the deleted barrier, if any. */
     public static GcChange<Optional<Barrier>> deleteGlobalBarrier(GcState state, Bytes id) {
         requireNotEmpty(id);
         Optional<Barrier> deleted = Optional.ofNullable(state.globalBarriers().get(id));
@@ -192,7 +195,7 @@ public final class GcRules {
                 state.withGlobalBarriers(without(state.globalBarriers(), id)), deleted);
     }
 
-    /** Refuses a barrier that would not last. */
+    /** Checks that a TTL is positive. */
     public static void requireLifetime(long ttlSeconds) {
         if (ttlSeconds <= 0) {
             throw new GcRefused(ARGUMENT, "ttl", "0s");

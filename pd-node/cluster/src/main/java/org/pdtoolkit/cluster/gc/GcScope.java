@@ -1,13 +1,13 @@
 package org.pdtoolkit.cluster.gc;
 
 /**
- * Whose safe points: those of a keyspace that manages its own, or those that everything else
- * shares.
+ * Identifies a set of safe points and barriers: those of a keyspace with keyspace-level GC, or the
+ * shared set that unified GC uses for all other data.
  *
- * @param name for error texts
+ * @param name the keyspace name for error messages
  */
 public record GcScope(long keyspaceId, String name) {
-    /** What stands for "no keyspace" in requests. */
+    /** PD's null keyspace id, which selects the shared scope in requests. */
     public static final long NO_KEYSPACE = 0xffff_ffffL;
 
     public static final GcScope SHARED = new GcScope(NO_KEYSPACE, "<null_keyspace>");

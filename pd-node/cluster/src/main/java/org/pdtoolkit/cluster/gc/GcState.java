@@ -9,16 +9,15 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * All that decides about garbage collection in one scope: a keyspace that manages its own, or the
- * rest of the cluster.
+ * The safe points and barriers of one {@link GcScope}.
  *
  * <p>Timestamps are unsigned.
  *
- * @param txnSafePoint what can be read at this timestamp and later stays readable
- * @param gcSafePoint versions that only older timestamps can see may be thrown away
- * @param barriers of this scope, by id
- * @param globalBarriers of the whole cluster, by id
- * @param oldestSession what old TiDB servers write of themselves instead of setting a barrier
+ * @param txnSafePoint data visible at this timestamp and later remains readable
+ * @param gcSafePoint versions that are visible only at older timestamps may be deleted
+ * @param barriers the barriers of this scope, by id
+ * @param globalBarriers the barriers that apply to all scopes, by id
+ * @param oldestSession the oldest min start TS, which older TiDB servers write instead of a barrier
  */
 public record GcState(
         long txnSafePoint,
@@ -28,9 +27,9 @@ public record GcState(
         Optional<Session> oldestSession) {
 
     /**
-     * The oldest transaction of a TiDB server.
+     * The oldest running transaction of a TiDB server.
      *
-     * @param server which one, as it names itself
+     * @param server the id that the server uses in its key
      */
     public record Session(Bytes server, long startTs) {}
 
@@ -40,12 +39,12 @@ public record GcState(
         Objects.requireNonNull(oldestSession, "oldestSession");
     }
 
-    /** A state of which nothing else was looked at. */
+    /** Returns a state with the given safe points and no barriers. */
     public static GcState ofSafePoints(long txnSafePoint, long gcSafePoint) {
         return new GcState(txnSafePoint, gcSafePoint, Map.of(), Map.of(), Optional.empty());
     }
 
-    /** Barriers by their ids. */
+    /** Indexes barriers by id. */
     public static Map<Bytes, Barrier> byId(Collection<Barrier> barriers) {
         Map<Bytes, Barrier> byId = new TreeMap<>();
         barriers.forEach(barrier -> byId.put(barrier.id(), barrier));

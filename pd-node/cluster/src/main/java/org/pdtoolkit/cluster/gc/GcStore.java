@@ -21,8 +21,8 @@ import org.pdtoolkit.placement.PlacementException;
  * Reads and changes GC state. Changes run one at a time from a bounded queue; the revision key
  * ensures that no other member wrote between a change's read and its write.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with what a
- * decision throws.
+ * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with the exception
+ * of the caller's function.
  */
 final class GcStore {
     static final int WAITING_MAX = 4_096;
@@ -30,7 +30,7 @@ final class GcStore {
     /** A transaction holds at most 128 operations, counted along one path through its nesting. */
     private static final int GROUP_OPS = 64;
 
-    /** Keeps a batch of deletions at the longest ids near 1 MiB. */
+    /** Keeps a batch of deletions to about 1 MiB, even with the longest ids. */
     private static final int PURGE_OPS = 4 * GROUP_OPS;
 
     private final PdKv kv;
@@ -51,7 +51,8 @@ final class GcStore {
     }
 
     /**
-     * @param reader runs reads and decisions, which may be too long for the apply thread
+     * @param reader runs reads and the callers' functions, which may take too long for the apply
+     *     thread
      */
     GcStore(PdKv kv, Executor reader, UnreadableKeys unreadable) {
         this.kv = kv;
@@ -75,7 +76,7 @@ final class GcStore {
         }
     }
 
-    /** Reads the selected state of a scope, decides, and writes the difference. */
+    /** Reads the selected state of a scope, applies {@code decision}, and writes the difference. */
     <T> CompletableFuture<T> change(
             GcScope scope,
             BarrierSelection selection,
@@ -92,8 +93,9 @@ final class GcStore {
     }
 
     /**
-     * Only expired barriers are deleted in bulk. They protect nothing, so they are purged in
-     * batches before the transaction that moves the safe point.
+     * Persists the writes and increments the revision counter. A large change consists of deletions
+     * of expired barriers. Those protect no data, so they are committed in batches before the
+     * transaction that moves the safe point.
      */
     private CompletableFuture<Void> write(KeyValue revision, List<Op> writes) {
         CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
@@ -120,7 +122,10 @@ final class GcStore {
         return batches;
     }
 
-    /** Conflicts are detected by the key's mod revision, so an unreadable counter may restart. */
+    /**
+     * Returns the revision counter. An unreadable counter may restart, because conflicts are
+     * detected by the key's mod revision.
+     */
     private static long counter(KeyValue revision) {
         try {
             return revision == null ? 0 : Long.parseLong(revision.value().toUtf8());
@@ -141,7 +146,7 @@ final class GcStore {
                             if (!result.succeeded()) {
                                 throw new PlacementException(
                                         PlacementError.TXN_CONFLICT,
-                                        "someone else changed the state of garbage collection");
+                                        "the GC state was changed concurrently; retry the request");
                             }
                             writes.forEach(unreadable::written);
                         });

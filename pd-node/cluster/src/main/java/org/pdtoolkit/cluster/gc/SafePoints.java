@@ -19,14 +19,13 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * The safe points and barriers of the whole cluster.
+ * Manages the GC safe points and barriers of all keyspaces.
  *
- * <p>A keyspace is named by its id; {@link GcScope#NO_KEYSPACE}, or any number that cannot be an
- * id, stands for what all keyspaces share that do not manage their own garbage collection.
- * Timestamps are unsigned.
+ * <p>Methods take a keyspace id. {@link GcScope#NO_KEYSPACE}, or any number outside the id range,
+ * selects the shared scope of unified GC. Timestamps are unsigned.
  *
- * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future, as do failures of
- * placement.
+ * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future. Futures may also
+ * fail with {@code PlacementException}.
  */
 public final class SafePoints {
     private final GcStore store;
@@ -34,9 +33,9 @@ public final class SafePoints {
     private final LongSupplier wallMillis;
 
     /**
-     * What is known of a keyspace, or of what all others share.
+     * The GC state of a keyspace or of the shared scope.
      *
-     * @param ownGc whether the keyspace manages its own garbage collection
+     * @param ownGc whether the keyspace uses keyspace-level GC
      */
     public record Scoped(long keyspaceId, boolean ownGc, GcState state) {}
 
@@ -46,7 +45,7 @@ public final class SafePoints {
     }
 
     /**
-     * @param wallMillis unix time, by which barriers expire
+     * @param wallMillis the Unix time, used to expire barriers
      * @param reader runs reads, whose cost grows with the number of barriers and keyspaces
      * @param unreadable receives the barriers that cannot be parsed
      */
@@ -61,15 +60,15 @@ public final class SafePoints {
         this.wallMillis = wallMillis;
     }
 
-    /** The time that barriers are measured by. */
+    /** Returns the Unix time that is used to expire barriers. */
     public long nowMillis() {
         return wallMillis.getAsLong();
     }
 
     /**
-     * The scope in which a keyspace's reads are protected: its own, or the shared one.
+     * Returns the scope that protects a keyspace's data: its own scope or the shared scope.
      *
-     * @throws Refusal there is no such keyspace
+     * @throws Refusal if the keyspace does not exist
      */
     GcScope scope(long keyspaceId) {
         if (keyspaceId < 0 || keyspaceId > KeyspaceDirectory.ID_MAX) {
@@ -80,9 +79,9 @@ public final class SafePoints {
     }
 
     /**
-     * The scope whose garbage collection is driven through this keyspace.
+     * Returns the scope whose safe points a request for this keyspace may advance.
      *
-     * @throws Refusal there is no such keyspace, or it does not manage its own
+     * @throws Refusal if the keyspace does not exist or uses unified GC
      */
     private GcScope drivenScope(long keyspaceId) {
         GcScope scope = scope(keyspaceId);
@@ -123,7 +122,7 @@ public final class SafePoints {
                 s -> GcRules.advanceGcSafePoint(s, target));
     }
 
-    /** For old clients, see {@link GcRules#raiseGcSafePoint}. */
+    /** Advances the GC safe point for a legacy client; see {@link GcRules#raiseGcSafePoint}. */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
         return change(
                 drivenScope(keyspaceId),
@@ -131,7 +130,7 @@ public final class SafePoints {
                 s -> GcRules.raiseGcSafePoint(s, target));
     }
 
-    /** The GC safe point of a scope that is driven through this keyspace. */
+    /** Returns the GC safe point. Rejects a keyspace that uses unified GC. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
         GcScope scope = drivenScope(keyspaceId);
         return store.read(view -> view.state(scope, BarrierSelection.NONE).gcSafePoint());
@@ -139,7 +138,7 @@ public final class SafePoints {
 
     public CompletableFuture<Barrier> setBarrier(
             long keyspaceId, Bytes id, long ts, long ttlSeconds) {
-        // PD looks at it even before the keyspace.
+        // PD validates the TTL before the keyspace.
         decided(
                 () -> {
                     GcRules.requireLifetime(ttlSeconds);
@@ -151,15 +150,15 @@ public final class SafePoints {
                 s -> GcRules.setBarrier(s, id, ts, ttlSeconds, nowMillis()));
     }
 
-    /** The future has the barrier that was there. */
+    /** Deletes a barrier and returns it, if it existed. */
     public CompletableFuture<Optional<Barrier>> deleteBarrier(long keyspaceId, Bytes id) {
         return change(
                 scope(keyspaceId), BarrierSelection.scoped(id), s -> GcRules.deleteBarrier(s, id));
     }
 
     /**
-     * Deletes a shared barrier for an operator, who may give the id or its {@linkplain
-     * BarrierIds#display displayed form}.
+     * Deletes a barrier of the shared scope, given its id or its {@linkplain BarrierIds#display
+     * displayed form}.
      */
     public CompletableFuture<Optional<Barrier>> removeService(Bytes name) {
         return change(
@@ -191,7 +190,7 @@ public final class SafePoints {
                 });
     }
 
-    /** The future has the barrier that was there. */
+    /** Deletes a global barrier and returns it, if it existed. */
     public CompletableFuture<Optional<Barrier>> deleteGlobalBarrier(Bytes id) {
         return change(
                 GcScope.SHARED,
@@ -199,12 +198,12 @@ public final class SafePoints {
                 s -> GcRules.deleteGlobalBarrier(s, id));
     }
 
-    /** The largest transaction safe point of all scopes. */
+    /** Returns the largest txn safe point of all scopes. */
     CompletableFuture<GcRules.OwnedTxnSafePoint> newestTxnSafePoint() {
         return store.read(this::newestTxnSafePoint);
     }
 
-    /** A keyspace whose record is unreadable may have its own safe point, so it is included. */
+    /** Includes keyspaces with unreadable records, because they may have their own safe points. */
     private GcRules.OwnedTxnSafePoint newestTxnSafePoint(GcStore.View view) {
         List<GcScope> scopes = new ArrayList<>();
         enabled().stream()
@@ -235,9 +234,9 @@ public final class SafePoints {
     }
 
     /**
-     * State of the scope that protects a keyspace's reads.
+     * Returns the state of the scope that protects a keyspace's data.
      *
-     * @param barriers whether barriers are wanted; without them it costs less
+     * @param barriers whether to read the barriers too, which costs more
      */
     public CompletableFuture<Scoped> state(long keyspaceId, boolean barriers) {
         GcScope scope = scope(keyspaceId);
@@ -254,8 +253,8 @@ public final class SafePoints {
     }
 
     /**
-     * Returns the shared state, which alone has the global barriers, then all enabled keyspaces.
-     * Those that do not manage their own garbage collection have an empty state.
+     * Returns the state of the shared scope, followed by the states of all enabled keyspaces. Only
+     * the first entry has the global barriers. Keyspaces that use unified GC have an empty state.
      */
     public CompletableFuture<List<Scoped>> states(boolean barriers) {
         BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;

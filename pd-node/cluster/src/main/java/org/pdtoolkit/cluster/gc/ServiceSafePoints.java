@@ -8,14 +8,17 @@ import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * What clients did before there were barriers: every service, the collector included, kept a safe
- * point, and the smallest of them counted. The collector's is the transaction safe point now, all
- * others are barriers.
+ * Implements the legacy service safe point API, in which every service keeps a safe point and GC
+ * uses the smallest. The GC worker's safe point maps to the txn safe point, and all others map to
+ * barriers.
  *
  * <p>Source: {@code CompatibleUpdateServiceGCSafePoint} in PD's {@code pkg/gc/gc_state_manager.go}.
  */
 public final class ServiceSafePoints {
-    /** Backups protect the whole cluster. */
+    /**
+     * Service id of BR. Its safe point maps to a global barrier, because a backup covers all
+     * keyspaces.
+     */
     private static final Bytes BACKUP = Bytes.utf8("native_br");
 
     private static final Bytes SESSION = Bytes.utf8("tidb_min_start_ts_");
@@ -23,9 +26,9 @@ public final class ServiceSafePoints {
     private final SafePoints safePoints;
 
     /**
-     * The smallest safe point as old clients understand it.
+     * The minimum service safe point, as reported to legacy clients.
      *
-     * @param service whose it is
+     * @param service the id of the service that holds it
      */
     public record Smallest(Bytes service, long ts) {}
 
@@ -34,8 +37,8 @@ public final class ServiceSafePoints {
     }
 
     /**
-     * Sets a service's safe point, or deletes it when {@code ttlSeconds} is not positive. A value
-     * that is too old changes nothing; the caller finds out by the answer.
+     * Sets a service's safe point, or deletes it if {@code ttlSeconds} is not positive. A timestamp
+     * below the txn safe point is ignored; the caller detects this from the returned minimum.
      */
     public CompletableFuture<Smallest> update(
             long keyspaceId, Bytes service, long ts, long ttlSeconds) {

@@ -1,8 +1,7 @@
 /**
- * Garbage collection as PD stores it: {@link org.pdtoolkit.placement.gc.GcRules} decides, this
- * package knows for whom, and which keys the answer stands in.
+ * GC safe points and barriers, for unified and for keyspace-level garbage collection.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.gc.SafePoints}. The nouns of gRPC and HTTP use it;
- * it knows none of them.
+ * <p>Start with {@link org.pdtoolkit.cluster.gc.SafePoints}. {@link
+ * org.pdtoolkit.cluster.gc.GcRules} holds the invariants.
  */
 package org.pdtoolkit.cluster.gc;

@@ -10,13 +10,13 @@ import org.pdtoolkit.schedule.region.RegionReads;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Which keys belong to a keyspace. They begin with the kind of client and the id, encoded as all
- * keys are: eight bytes, and one that says how many of them are meant.
+ * Computes the key range of a keyspace. A key starts with a mode byte and the three-byte keyspace
+ * id, in memcomparable encoding: eight bytes followed by a padding marker.
  *
  * <p>Source: {@code MakeRegionBound} in PD's {@code pkg/keyspace/util.go}.
  */
 final class KeyspaceBounds {
-    /** Keys of transactional clients, and of raw ones. */
+    /** The key mode: transactional or raw. */
     enum Kind {
         TXN('x'),
         RAW('r');
@@ -27,7 +27,9 @@ final class KeyspaceBounds {
             this.prefix = prefix;
         }
 
-        /** As keyspaces and settings name it. */
+        /**
+         * Parses the mode as written in the configuration. Anything but "raw" means {@link #TXN}.
+         */
         static Kind named(String name) {
             return "raw".equals(name) ? RAW : TXN;
         }
@@ -37,7 +39,7 @@ final class KeyspaceBounds {
         }
     }
 
-    /** Says that the first four of eight bytes count. */
+    /** The padding marker for a group in which four of the eight bytes are data. */
     private static final byte FOUR_OF_EIGHT = (byte) 0xfb;
 
     private static final String RULE = "keyspaces/";
@@ -66,7 +68,7 @@ final class KeyspaceBounds {
                 });
     }
 
-    /** Whether regions begin at both ends, so that none holds keys of others too. */
+    /** Returns whether regions are split at both ends of the span. */
     static boolean cut(RegionReads regions, KeySpan span) {
         return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
     }
@@ -76,7 +78,7 @@ final class KeyspaceBounds {
         return region != null && region.startKey().equals(key);
     }
 
-    /** Path of the label rule at whose ends regions are split. */
+    /** Returns the path of the region label rule that causes splits at the keyspace boundaries. */
     static String rulePath(long id) {
         return "region_label/" + RULE + id;
     }

@@ -12,23 +12,27 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
- * The keyspaces as they are stored. None are known before the cluster is bootstrapped.
+ * Looks up keyspaces in the cached records. There are none until the cluster is bootstrapped.
  *
  * <p>Thread: any; never blocks.
  */
 public final class KeyspaceDirectory {
-    /** The largest id: the encoding of keys leaves three bytes for it. */
+    /** The largest keyspace id. Keys hold the id in three bytes. */
     public static final long ID_MAX = 0xffffff;
 
     /** Where keyspacepb.KeyspaceMeta stands by id, below PD's own keys. */
     public static final String METAS = "keyspaces/meta/";
 
     /**
-     * Setting of a keyspace: which of its keys regions are split by, {@code txn} or {@code raw}.
+     * Keyspace config key that selects the range at which regions are split: {@code txn} or {@code
+     * raw}.
      */
     static final String BOUND_TYPE = "region_bound_type";
 
-    /** Setting of a keyspace: {@link #KEYSPACE_LEVEL_GC} gives it its own safe points. */
+    /**
+     * Keyspace config key; the value {@link #KEYSPACE_LEVEL_GC} gives the keyspace its own safe
+     * points.
+     */
     public static final String GC_MODE = "gc_management_type";
 
     public static final String KEYSPACE_LEVEL_GC = "keyspace_level";
@@ -36,7 +40,7 @@ public final class KeyspaceDirectory {
     private final Supplier<Records> records;
 
     /**
-     * @param records of the cluster that runs here
+     * @param records supplies the current records of the running cluster
      */
     public KeyspaceDirectory(Supplier<Records> records) {
         this.records = records;
@@ -47,7 +51,9 @@ public final class KeyspaceDirectory {
     }
 
     /**
-     * @throws Refusal the keyspace's record cannot be parsed
+     * Returns the keyspace with this id.
+     *
+     * @throws Refusal if the keyspace's record cannot be parsed
      */
     public Optional<KeyspaceMeta> get(long id) {
         Records now = records.get();
@@ -56,7 +62,9 @@ public final class KeyspaceDirectory {
     }
 
     /**
-     * @throws Refusal one of the keyspace's records cannot be parsed
+     * Returns the keyspace with this name.
+     *
+     * @throws Refusal if one of the keyspace's records cannot be parsed
      */
     public Optional<KeyspaceMeta> named(String name) {
         return parsed(
@@ -76,7 +84,10 @@ public final class KeyspaceDirectory {
         }
     }
 
-    /** Returns the ids of the keyspaces that lists omit because their records cannot be parsed. */
+    /**
+     * Returns the ids of the keyspaces that are omitted from lists because their records cannot be
+     * parsed.
+     */
     public List<Long> unreadableIds() {
         return records.get().under(METAS).entrySet().stream()
                 .filter(record -> readable(record.getKey(), record.getValue()).isEmpty())
@@ -86,23 +97,24 @@ public final class KeyspaceDirectory {
                 .toList();
     }
 
-    /** The keys of a keyspace: those of raw clients, and those of transactions. */
+    /** Returns the raw and the transactional key range of a keyspace. */
     public static List<KeySpan> spans(long id) {
         return List.of(
                 KeyspaceBounds.of(id, KeyspaceBounds.Kind.RAW),
                 KeyspaceBounds.of(id, KeyspaceBounds.Kind.TXN));
     }
 
-    /** By id. */
+    /** Returns all keyspaces, sorted by id. */
     public List<KeyspaceMeta> all() {
         return from(0, 0);
     }
 
     /**
-     * Some, by id.
+     * Returns one page of keyspaces, sorted by id.
      *
-     * @param from first id
-     * @param limit 0 for all
+     * @param from the first id
+     * @param limit the maximum number of keyspaces, or 0 for no limit
+     * @throws Refusal if {@code from} exceeds {@link #ID_MAX}
      */
     public List<KeyspaceMeta> from(long from, int limit) {
         Records now = records.get();
@@ -114,7 +126,9 @@ public final class KeyspaceDirectory {
                         .toList());
     }
 
-    /** Parses a record below {@link #METAS}; empty if it is unreadable. */
+    /**
+     * Parses a record below {@link KeyPath#KEYSPACE_METAS}, or returns empty if it is unreadable.
+     */
     public static Optional<KeyspaceMeta> readable(String path, Bytes record) {
         try {
             return Optional.of(KeyspaceRecords.parseMeta(path, record));

@@ -15,7 +15,10 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
-/** Where keyspaces are stored. They are read from the records; nothing is scheduled by them. */
+/**
+ * Encodes and validates the stored keyspace records, and creates the initial keyspaces. The records
+ * do not affect scheduling.
+ */
 public final class KeyspaceRecords implements RecordReader {
     /** Prefix of ids, in decimal, by name. */
     static final String IDS = "keyspaces/id/";
@@ -29,13 +32,13 @@ public final class KeyspaceRecords implements RecordReader {
     private final LongSupplier wallMillis;
 
     /**
-     * @param wallMillis unix time
+     * @param wallMillis the Unix time
      */
     public KeyspaceRecords(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
     }
 
-    /** Returns the next id that no keyspace has; ids chosen by clients are skipped. */
+    /** Returns the next unused keyspace id, skipping ids that clients have chosen. */
     static long nextId(Records records) {
         Bytes last = records.get(LAST_ID);
         long id = last == null || !isId(last) ? 1 : last.toLong() + 1;
@@ -51,7 +54,9 @@ public final class KeyspaceRecords implements RecordReader {
     }
 
     /**
-     * @throws IllegalArgumentException the value is not the keyspace that the path names
+     * Parses a keyspace record.
+     *
+     * @throws IllegalArgumentException if the value is malformed or its id does not match the path
      */
     static KeyspaceMeta parseMeta(String path, Bytes value) {
         KeyspaceMeta keyspace;
@@ -70,7 +75,9 @@ public final class KeyspaceRecords implements RecordReader {
     }
 
     /**
-     * @throws IllegalArgumentException the value is not a decimal number
+     * Parses an entry of the name index.
+     *
+     * @throws IllegalArgumentException if the value is not a decimal number
      */
     static long parseId(Bytes value) {
         return Integer.toUnsignedLong(Integer.parseUnsignedInt(value.toUtf8()));
@@ -83,7 +90,7 @@ public final class KeyspaceRecords implements RecordReader {
                 + digits;
     }
 
-    /** All that is stored of one keyspace, its label rule included. */
+    /** Returns all records of one keyspace by path, including its region label rule. */
     private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
         long id = keyspace.getId();
         return Map.of(
@@ -155,11 +162,14 @@ public final class KeyspaceRecords implements RecordReader {
         } else if (path.startsWith(MetaServiceGroups.STATUSES)) {
             MetaServiceGroups.parseStatus(value);
         } else if (!isId(value)) {
-            throw new IllegalArgumentException("not a keyspace id in 8 bytes");
+            throw new IllegalArgumentException("not an 8-byte keyspace id");
         }
     }
 
-    /** Only reports unreadable records; {@link KeyspaceDirectory} parses them on demand. */
+    /**
+     * Reports unreadable records. Nothing is cached, because {@link KeyspaceDirectory} parses on
+     * demand.
+     */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         for (String path : changed) {

@@ -11,8 +11,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * What may become of a keyspace. Pure: a keyspace and a wish go in, the changed keyspace or a
- * {@link Refusal} comes out.
+ * Validates and applies changes to a keyspace, without side effects. An invalid change throws
+ * {@link Refusal}.
  */
 final class KeyspaceRules {
     static final String DEFAULT_NAME = "DEFAULT";
@@ -20,10 +20,13 @@ final class KeyspaceRules {
 
     private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
 
-    /** The default of {@code max-request-bytes}: a keyspace must fit into one gRPC response. */
+    /**
+     * Maximum size of a keyspace record, which must fit into one gRPC response. Equals the default
+     * of {@code max-request-bytes}.
+     */
     private static final int BYTES_MAX = 1_536 << 10;
 
-    /** Set by PD itself; who creates a keyspace cannot. */
+    /** Config keys that only PD sets. They are ignored in a request that creates a keyspace. */
     private static final Set<String> RESERVED_SETTINGS =
             Set.of(MetaServiceGroups.GROUP, MetaServiceGroups.ADDRESSES, "tso_keyspace_group_id");
 
@@ -73,7 +76,9 @@ final class KeyspaceRules {
                         .build());
     }
 
-    /** The keyspace in another state; the same one when it is in that state already. */
+    /**
+     * Returns the keyspace in the state {@code to}, or unchanged if it is already in that state.
+     */
     static KeyspaceMeta moved(KeyspaceMeta keyspace, int to, long unixSeconds) {
         KeyspaceState from = keyspace.getState();
         if (from.getNumber() == to) {
@@ -99,10 +104,10 @@ final class KeyspaceRules {
     }
 
     /**
-     * The keyspace with other settings.
+     * Returns the keyspace with its config changed.
      *
-     * @param changes values by name; an empty one removes the setting
-     * @param expected what the settings have to be now; an empty one has to be absent
+     * @param changes the new values by key; an empty value removes the key
+     * @param expected the required current values; an empty value requires the key to be absent
      */
     static KeyspaceMeta configured(
             KeyspaceMeta keyspace,
@@ -122,7 +127,7 @@ final class KeyspaceRules {
                                 () -> changed.removeConfig(name)));
         KeyspaceMeta result = changed.build();
         if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
-            // The other scope has neither this keyspace's barriers nor its safe points.
+            // The other GC scope has neither this keyspace's barriers nor its safe points.
             throw new Refusal(
                     DataErrors.KEYSPACE_CONFIG_FIXED,
                     KeyspaceDirectory.GC_MODE

@@ -7,12 +7,12 @@ import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.placement.Records;
 
 /**
- * The cluster's settings that keyspaces are created by.
+ * The cluster settings that control keyspace creation.
  *
- * @param waits whether a new keyspace is there only when regions have been split at its ends
- * @param timeoutMillis how long that may take
- * @param intervalMillis how often it is looked at
- * @param kind of the keys that count
+ * @param waits whether a new keyspace is enabled only after regions are split at its boundaries
+ * @param timeoutMillis how long to wait for the split
+ * @param intervalMillis how often to check for the split
+ * @param kind the key mode whose range is split
  * @param preAlloc names of the keyspaces that a new leader creates if they do not exist
  */
 record KeyspaceSettings(

@@ -23,11 +23,12 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * Creates and changes keyspaces. With a keyspace comes a label rule over its keys, so that no
- * region holds keys of two; who creates one may have to wait until regions are split there.
+ * Creates and changes keyspaces. Each keyspace has a region label rule over its key range, so that
+ * no region spans two keyspaces. {@link #create} may wait until regions are split at the
+ * boundaries.
  *
- * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future, as do failures of
- * placement.
+ * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future. Futures may also
+ * fail with {@code PlacementException}.
  */
 public final class Keyspaces {
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -38,8 +39,8 @@ public final class Keyspaces {
     private final ScheduledExecutorService timer;
 
     /**
-     * @param wallMillis unix time
-     * @param timer for the wait; its tasks are short
+     * @param wallMillis the Unix time
+     * @param timer runs the short tasks that poll for region splits
      */
     public Keyspaces(
             PdScheduling cluster,
@@ -52,7 +53,7 @@ public final class Keyspaces {
         this.timer = timer;
     }
 
-    /** The keyspaces as they are now. */
+    /** Returns the directory for looking up keyspaces. */
     public KeyspaceDirectory directory() {
         return directory;
     }
@@ -64,7 +65,7 @@ public final class Keyspaces {
     /**
      * Creates a keyspace.
      *
-     * @param wanted an id; empty for the next one
+     * @param wanted the keyspace id, or empty to allocate one
      */
     public CompletableFuture<KeyspaceMeta> create(
             OptionalLong wanted, String name, Map<String, String> settings) {
@@ -79,7 +80,10 @@ public final class Keyspaces {
 
     private record Created(KeyspaceMeta keyspace, boolean awaitsSplit) {}
 
-    /** Also repairs an unreadable record or name index, given the keyspace's own id and name. */
+    /**
+     * Returns the change that creates a keyspace. Given the id and name of an existing keyspace, it
+     * repairs an unreadable record or name index instead.
+     */
     private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
         Records records = cluster.records();
         long id = wanted.orElseGet(() -> KeyspaceRecords.nextId(records));
@@ -162,7 +166,7 @@ public final class Keyspaces {
                 state -> {
                     KeyspaceMeta now = directory.get(id).orElse(keyspace);
                     if (now.getState() != KeyspaceState.DISABLED) {
-                        // An operator has taken it over, so it may have data and barriers.
+                        // An administrator has changed its state, so it may have data and barriers.
                         return Change.none(now);
                     }
                     Change.Writes writes = new Change.Writes();
@@ -178,9 +182,9 @@ public final class Keyspaces {
     }
 
     /**
-     * Moves a keyspace into another state.
+     * Changes the state of a keyspace.
      *
-     * @param to number of a {@link KeyspaceState}
+     * @param to the number of a {@link KeyspaceState}
      */
     public CompletableFuture<KeyspaceMeta> move(long id, int to) {
         if (id == KeyspaceRules.DEFAULT_ID) {
@@ -200,10 +204,10 @@ public final class Keyspaces {
     }
 
     /**
-     * Changes settings.
+     * Changes the config of a keyspace.
      *
-     * @param changes values by name; an empty one removes the setting
-     * @param expected what settings have to be now; an empty one has to be absent
+     * @param changes the new values by key; an empty value removes the key
+     * @param expected the required current values; an empty value requires the key to be absent
      */
     public CompletableFuture<KeyspaceMeta> configure(
             String name,
@@ -214,11 +218,14 @@ public final class Keyspaces {
                 found -> KeyspaceRules.configured(found, changes, expected));
     }
 
-    /** Written even when it stays as it is: who watches keyspaces is told of every request. */
+    /**
+     * Applies {@code rule} to a keyspace. Writes the record even if it is unchanged, so that
+     * watchers see every request.
+     */
     private CompletableFuture<KeyspaceMeta> changed(
             Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
         if (find.get().isEmpty()) {
-            // Also before the cluster is bootstrapped, when nothing can be changed.
+            // Check early, so that this error is also returned before the cluster is bootstrapped.
             throw new Refusal(DataErrors.KEYSPACE_NOT_FOUND);
         }
         return cluster.change(
@@ -237,7 +244,7 @@ public final class Keyspaces {
                 });
     }
 
-    /** Whether regions have been split at the ends of a keyspace. */
+    /** Returns whether regions have been split at the boundaries of a keyspace. */
     public boolean split(KeyspaceMeta keyspace) {
         String kind = keyspace.getConfigMap().get(KeyspaceDirectory.BOUND_TYPE);
         return KeyspaceBounds.cut(

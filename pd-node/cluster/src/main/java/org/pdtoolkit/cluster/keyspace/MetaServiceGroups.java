@@ -19,8 +19,9 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
- * Meta-service groups: outside services that keep metadata for keyspaces. A new keyspace is given
- * to the enabled group with the fewest. Pure: records go in, writes come out.
+ * The meta-service groups in one version of the records. A group is an external service that stores
+ * metadata for keyspaces. A new keyspace is assigned to the enabled group with the fewest
+ * keyspaces. Methods return writes and do not execute them.
  *
  * <p>Source: PD's {@code pkg/keyspace/meta_service_group.go}.
  */
@@ -28,14 +29,19 @@ public final class MetaServiceGroups {
     /** Prefix of what is counted and switched of each group, JSON, by id and {@code /status}. */
     static final String STATUSES = "meta_service_groups/";
 
-    /** Setting of a keyspace: id of its group. */
+    /** Keyspace config key for the id of the keyspace's group. */
     static final String GROUP = "meta_service_group_id";
 
-    /** Setting of a keyspace that is shown and never stored: where its group is. */
+    /**
+     * Keyspace config key for the addresses of the group. It is added to responses and never
+     * stored.
+     */
     static final String ADDRESSES = "meta_service_group_addrs";
 
     /**
-     * @param keyspaces how many are counted as its own
+     * A meta-service group.
+     *
+     * @param keyspaces the number of keyspaces assigned to the group
      */
     public record Group(String id, String addresses, int keyspaces, boolean enabled) {
         private Bytes status() {
@@ -73,7 +79,7 @@ public final class MetaServiceGroups {
                 Boolean.TRUE.equals(status.get("enabled")));
     }
 
-    /** A group whose status is missing or unreadable is disabled. */
+    /** Parses a group's status. A group whose status is missing or unreadable is disabled. */
     private static Map<?, ?> status(Bytes stored) {
         try {
             return stored == null ? Map.of() : parseStatus(stored);
@@ -93,15 +99,15 @@ public final class MetaServiceGroups {
         return STATUSES + id + "/status";
     }
 
-    /** By id. */
+    /** Returns all groups, sorted by id. */
     public List<Group> all() {
         return List.copyOf(groups.values());
     }
 
     /**
-     * Adds groups, changes their addresses or removes them, all or none.
+     * Returns the writes that add, update or remove groups.
      *
-     * @param changes addresses by id; empty removes
+     * @param changes the addresses by group id; an empty value removes the group
      */
     public Change.Writes change(Map<String, Optional<String>> changes) {
         Change.Writes writes = new Change.Writes();
@@ -122,7 +128,9 @@ public final class MetaServiceGroups {
                 ConfigDocument.of(records).with(META_SERVICE_GROUPS, left).encode());
     }
 
-    /** By the keyspaces themselves: people may set the count to anything. */
+    /**
+     * Checks that no keyspace uses the group. Ignores the stored count, which users can overwrite.
+     */
     private void requireUnused(String id) {
         for (KeyspaceMeta keyspace : new KeyspaceDirectory(() -> records).all()) {
             if (id.equals(keyspace.getConfigMap().get(GROUP))) {
@@ -131,7 +139,7 @@ public final class MetaServiceGroups {
         }
     }
 
-    /** Changes what is not null. */
+    /** Returns the writes that update a group's status. A null argument keeps the current value. */
     public Change.Writes status(String id, Integer keyspaces, Boolean enabled) {
         if (keyspaces != null && keyspaces < 0) {
             throw new Refusal(GroupErrors.META_COUNT);
@@ -154,7 +162,7 @@ public final class MetaServiceGroups {
         return group;
     }
 
-    /** Gives a new keyspace to a group, if one is enabled. */
+    /** Assigns a new keyspace to a group, if any group is enabled. */
     KeyspaceMeta assigned(KeyspaceMeta created, Change.Writes writes) {
         Group emptiest =
                 groups.values().stream()
@@ -168,7 +176,9 @@ public final class MetaServiceGroups {
         return created.toBuilder().putConfig(GROUP, emptiest.id()).build();
     }
 
-    /** Counts a keyspace that changes its group, or is removed: then {@code after} is null. */
+    /**
+     * Updates the counts when a keyspace changes its group. {@code after} is null if it is removed.
+     */
     void moved(KeyspaceMeta before, KeyspaceMeta after, Change.Writes writes) {
         String from = before.getConfigMap().get(GROUP);
         String to = after == null ? null : after.getConfigMap().get(GROUP);
@@ -189,8 +199,8 @@ public final class MetaServiceGroups {
     }
 
     /**
-     * Keyspaces as they are shown: with the addresses of their groups. Most clusters have none, and
-     * then the settings are not even read.
+     * Adds the group addresses to keyspaces for a response. Skips parsing the configuration in the
+     * common case that no keyspace has a group.
      */
     static List<KeyspaceMeta> shown(Records records, List<KeyspaceMeta> keyspaces) {
         if (keyspaces.stream().noneMatch(keyspace -> keyspace.containsConfig(GROUP))) {
@@ -207,7 +217,7 @@ public final class MetaServiceGroups {
                 : keyspace.toBuilder().putConfig(ADDRESSES, group.addresses()).build();
     }
 
-    /** The keyspace as it is stored. */
+    /** Returns the keyspace without the group addresses, as it is stored. */
     static KeyspaceMeta stored(KeyspaceMeta shown) {
         return shown.containsConfig(ADDRESSES)
                 ? shown.toBuilder().removeConfig(ADDRESSES).build()

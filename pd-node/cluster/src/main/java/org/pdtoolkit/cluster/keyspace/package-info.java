@@ -1,7 +1,7 @@
 /**
- * Keyspaces: parts of the key space with a name, a state and settings of their own.
+ * Keyspaces: named key ranges with their own state and config, and their meta-service groups.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.keyspace.KeyspaceDirectory}. The nouns of gRPC and
- * HTTP use it; it knows none of them.
+ * <p>Start with {@link org.pdtoolkit.cluster.keyspace.Keyspaces} for changes and {@link
+ * org.pdtoolkit.cluster.keyspace.KeyspaceDirectory} for lookups.
  */
 package org.pdtoolkit.cluster.keyspace;

@@ -14,18 +14,18 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * The one maintenance task that runs on the cluster, whatever its type.
+ * Registers maintenance tasks of external tools. At most one task, of any type, runs at a time.
  *
- * <p>Thread: any; never blocks. Futures fail with failures of placement.
+ * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
  */
 public final class MaintenanceTasks {
     private static final String PATH = "maintenance/task";
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
-     * Work that a tool does.
+     * A registered maintenance task.
      *
-     * @param startSeconds unix time
+     * @param startSeconds the Unix time at which the task started
      */
     public record Task(String type, String id, long startSeconds, String description) {
         private Bytes encoded() {
@@ -64,7 +64,7 @@ public final class MaintenanceTasks {
                 .thenApply(found -> Optional.ofNullable(found.first()));
     }
 
-    /** Starts a task, unless there is one: then it is returned, and goes on. */
+    /** Starts a task and returns empty. If a task is already running, returns that task instead. */
     public CompletableFuture<Optional<Task>> start(String type, String id, String description) {
         Bytes key = kv.key(PATH);
         Task task = new Task(type, id, unixMillis.getAsLong() / MILLIS_PER_SECOND, description);
@@ -79,7 +79,9 @@ public final class MaintenanceTasks {
                                         : running());
     }
 
-    /** Ends the task of that type and id; returns the one that was found, which may be another. */
+    /**
+     * Ends the running task if its type and id match. Returns the running task, matching or not.
+     */
     public CompletableFuture<Optional<Task>> end(String type, String id) {
         return stored().thenCompose(
                         found -> {
@@ -90,7 +92,7 @@ public final class MaintenanceTasks {
                         });
     }
 
-    /** Nothing if another member or caller was quicker. */
+    /** Deletes the task, unless the record has changed since it was read. */
     private CompletableFuture<?> delete(KeyValue stored) {
         return kv.write(
                 Op.Txn.when(

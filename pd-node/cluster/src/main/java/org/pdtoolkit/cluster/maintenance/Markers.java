@@ -7,15 +7,15 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdKv;
 
 /**
- * What tools tell the whole cluster for a while: a mark that is there or not.
+ * Cluster-wide flags that restore tools set while they run.
  *
- * <p>Thread: any; never blocks. Futures fail with a failure of placement.
+ * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
  */
 public final class Markers {
-    /** Stores are restored from a snapshot of their disks and must not begin on their own. */
+    /** Stores are being restored from disk snapshots, and must start in recovery mode. */
     public static final String SNAPSHOT_RECOVERING = "snapshot-recovering";
 
-    /** A cluster is being restored to a point in time. */
+    /** A point-in-time restore is running. */
     public static final String PITR_RESTORE_MODE = "pitr-restore-mode";
 
     private static final Bytes SET = Bytes.utf8("on");
@@ -30,7 +30,7 @@ public final class Markers {
         return kv.key("cluster/markers/" + name);
     }
 
-    /** On any member. */
+    /** Returns whether the marker is set. Works on any member. */
     public CompletableFuture<Boolean> marked(String name) {
         return kv.read(Op.Range.of(key(name))).thenApply(found -> found.first() != null);
     }

@@ -9,12 +9,15 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.metapb.Cluster;
 
-/** Records that calls read themselves: they are kept at hand, and nothing is scheduled by them. */
+/**
+ * Loads and validates the metapb.Cluster, the min resolved TS and the external timestamp. Requests
+ * read these records from the cache; they do not affect scheduling.
+ */
 public final class KeptRecords implements RecordReader {
-    /** The smallest timestamp that every store has resolved; lower-case hex. */
+    /** Path of the min resolved TS. */
     public static final String MIN_RESOLVED = "raft/min_resolved_ts";
 
-    /** What clients of another cluster may read up to; lower-case hex. */
+    /** Path of the external timestamp. */
     public static final String EXTERNAL = "raft/external_timestamp";
 
     public static final int HEX = 16;
@@ -49,7 +52,8 @@ public final class KeptRecords implements RecordReader {
     }
 
     /**
-     * Returns a stored timestamp; 0 if there is none or it is invalid, so the next one replaces it.
+     * Returns a stored timestamp, or 0 if it is missing or invalid, so that the next update
+     * replaces it.
      */
     public static long timestamp(Records records, String path) {
         Bytes hex = records.get(path);
@@ -64,7 +68,7 @@ public final class KeptRecords implements RecordReader {
         try {
             return Long.parseUnsignedLong(hex.toUtf8(), HEX);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("not a timestamp in hexadecimal", e);
+            throw new IllegalArgumentException("not a hexadecimal timestamp", e);
         }
     }
 }

@@ -28,7 +28,7 @@ public final class SerialQueue {
     public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> task) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(started -> task.get());
-        // A copy, so that a caller that cancels it cannot start the next task early.
+        // Return a copy, so that a caller that cancels it cannot start the next task early.
         CompletableFuture<T> response = result.copy();
         synchronized (this) {
             if (waiting.size() >= waitingMax) {
@@ -56,7 +56,10 @@ public final class SerialQueue {
                 new KvException(KvError.TOO_MANY_REQUESTS));
     }
 
-    /** Loops instead of chaining callbacks, so tasks that complete at once use no stack. */
+    /**
+     * Runs the waiting tasks. Loops instead of chaining callbacks, so that tasks that complete
+     * immediately do not grow the stack.
+     */
     private void drain() {
         for (Supplier<CompletableFuture<?>> task = poll(); task != null; task = poll()) {
             CompletableFuture<?> result = task.get();

@@ -21,7 +21,7 @@ public final class UnreadableKeys {
         reasons.put(key, reason);
     }
 
-    /** Forgets the key that a put or a delete has corrected. */
+    /** Removes the key that a put or a delete has corrected. */
     public void written(Op write) {
         remove(
                 write instanceof Op.Put put
@@ -29,7 +29,7 @@ public final class UnreadableKeys {
                         : ((Op.Delete) write).range());
     }
 
-    /** Forgets a key or a prefix that is about to be read again. */
+    /** Removes a key or a prefix that is about to be read again. */
     public synchronized void remove(KeyRange keys) {
         if (keys.isSingle()) {
             reasons.remove(keys.key());

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.replication.DrStatus;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * The status of a cluster in two places as PD stores it.
+ * Encodes the dr-auto-sync status in PD's stored format.
  *
  * <p>Source: {@code drAutoSyncStatus} in PD's {@code pkg/replication/replication_mode.go}.
  */
@@ -50,7 +50,7 @@ final class DrRecord {
         return JsonTree.encode(fields);
     }
 
-    /** Where it stands when a state began; two of them do not tell. */
+    /** Returns the JSON field for the state's start time, or an empty string if it has none. */
     private static String since(DrState state) {
         return switch (state) {
             case ASYNC -> "async_start";
@@ -60,11 +60,13 @@ final class DrRecord {
     }
 
     /**
-     * @throws IllegalArgumentException it cannot be read
+     * Parses the stored JSON.
+     *
+     * @throws IllegalArgumentException if it is malformed
      */
     static DrStatus decode(Bytes json) {
         if (!(JsonTree.parse(json) instanceof Map<?, ?> fields)) {
-            throw new IllegalArgumentException("the replication status is no JSON object");
+            throw new IllegalArgumentException("the replication status is not a JSON object");
         }
         DrState state =
                 DrState.of(String.valueOf(fields.get("state")))
@@ -79,7 +81,8 @@ final class DrRecord {
         if (fields.get(STORES) instanceof List<?> ids) {
             for (Object store : ids) {
                 if (!(store instanceof Number storeId)) {
-                    throw new IllegalArgumentException("not a store id: " + store);
+                    throw new IllegalArgumentException(
+                            "invalid store id in available_stores: " + store);
                 }
                 stores.add(storeId.longValue());
             }
@@ -91,7 +94,7 @@ final class DrRecord {
         try {
             return OffsetDateTime.parse(time).toInstant().toEpochMilli();
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("not a time: " + time, e);
+            throw new IllegalArgumentException("invalid start time: " + time, e);
         }
     }
 }

@@ -18,8 +18,8 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.Records;
 
 /**
- * Keeps the status of a cluster in two places in a file of every member: who has to rebuild the
- * cluster from one place reads it when no PD runs any more.
+ * Copies the dr-auto-sync status to the file {@code DR_STATE} on every member. An administrator
+ * reads the file to recover the cluster from one datacentre when PD is down.
  *
  * <p>Thread: one at a time.
  */
@@ -30,12 +30,12 @@ public final class DrStateFile {
     private final Path file;
     private final Executor writer;
 
-    /** What the file holds; null when unknown. */
+    /** The content last written to the file, or null if unknown. */
     private volatile Bytes written;
 
     /**
-     * @param dataDir of this member
-     * @param writer may block on the disk for a moment
+     * @param dataDir this member's data directory
+     * @param writer runs the file writes, which may block briefly
      */
     public DrStateFile(PdKv kv, Path dataDir, Executor writer) {
         this.kv = kv;
@@ -43,19 +43,19 @@ public final class DrStateFile {
         this.file = dataDir.resolve("DR_STATE");
     }
 
-    /** Writes the file when the status has changed; to be called every few seconds. */
+    /** Writes the file if the status has changed. Called every few seconds. */
     public void tick() {
         var unused =
                 local(Records.CONFIG)
                         .thenCombineAsync(local(DrRecord.PATH), this::follow, writer)
                         .exceptionally(
                                 failure -> {
-                                    LOG.debug("{} is not up to date: {}", file, failure.toString());
+                                    LOG.debug("failed to update {}: {}", file, failure.toString());
                                     return null;
                                 });
     }
 
-    /** What this member knows will do. */
+    /** Reads a record from this member's store. A stale value is acceptable. */
     private CompletableFuture<OpResult.Range> local(String path) {
         return kv.read(Op.Range.of(kv.key(path)).asSerializable());
     }
@@ -86,7 +86,7 @@ public final class DrStateFile {
                     StandardCopyOption.REPLACE_EXISTING);
             written = status;
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", file, e.toString());
+            LOG.warn("failed to write {}: {}", file, e.toString());
         }
     }
 }

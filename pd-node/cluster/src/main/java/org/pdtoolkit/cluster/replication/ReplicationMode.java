@@ -27,18 +27,22 @@ import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
 import org.pdtoolkit.wire.replication_modepb.StoreDRAutoSyncStatus;
 
 /**
- * Tells stores how to commit, hears how far they are, and moves the cluster from one state to the
- * next. Each state gets an id from the cluster's pool and is stored before anyone hears of it.
+ * Runs the dr-auto-sync state machine: sends the replication status to stores, collects their
+ * progress, and changes the state. Each new state gets a cluster-wide unique id and is persisted
+ * before it is sent to any store.
  *
  * <p>Thread: any; never blocks.
  */
 public final class ReplicationMode {
     private static final Logger LOG = LogManager.getLogger(ReplicationMode.class);
 
-    /** How long stores may take to wait for the other place, in seconds. */
+    /** The {@code wait_sync_timeout_hint} sent to stores. */
     private static final int WAIT_SYNC_SECONDS = 60;
 
-    /** Stores need that long to be heard after a change of leaders. */
+    /**
+     * No state change happens for this long after a leader change, so that all stores can send
+     * heartbeats first.
+     */
     private static final long IDLE_MILLIS = 60_000;
 
     private final PdScheduling cluster;
@@ -48,10 +52,10 @@ public final class ReplicationMode {
 
     private final LongAdder ticks = new LongAdder();
 
-    /** A change of the state under way; a caller that asks for the status waits for it. */
+    /** The state change in progress. {@link #status} waits for it. */
     private volatile CompletableFuture<Void> entering = CompletableFuture.completedFuture(null);
 
-    /** The term that was looked at last, and since when. Thread: "regions". */
+    /** The scheduling state of the last checked term, to detect a new term. Thread: "regions". */
     private Scheduling term;
 
     private long termSinceMillis;
@@ -60,10 +64,10 @@ public final class ReplicationMode {
     private volatile DrRecovery recovery = new DrRecovery(0);
 
     /**
-     * How far it is, for people.
+     * The replication status and recovery progress for the HTTP API.
      *
-     * @param mode as it was set
-     * @param status absent with another mode than {@code dr-auto-sync}
+     * @param mode the configured mode name
+     * @param status empty unless the mode is {@code dr-auto-sync}
      */
     public record Progress(
             String mode,
@@ -74,8 +78,8 @@ public final class ReplicationMode {
             double recovered) {}
 
     /**
-     * @param records among the readers of {@code cluster}
-     * @param wallMillis unix time
+     * @param records must be one of the record readers of {@code cluster}
+     * @param wallMillis the Unix time
      */
     public ReplicationMode(
             PdScheduling cluster, PdIds ids, ReplicationRecords records, LongSupplier wallMillis) {
@@ -85,7 +89,7 @@ public final class ReplicationMode {
         records.onSwitch(() -> enter(new DrAutoSync.Move(DrState.SYNC_RECOVER, List.of())));
     }
 
-    /** What stores are told. It waits while the mode is being changed. */
+    /** Returns the status to send to stores, after any state change in progress has completed. */
     public CompletableFuture<ReplicationStatus> status() {
         return entering.handle((done, failure) -> now());
     }
@@ -117,7 +121,7 @@ public final class ReplicationMode {
         return settings.drAutoSync() && settings.pauseSplits() && status.state() != DrState.SYNC;
     }
 
-    /** Whether no region may be split now. */
+    /** Returns whether region splits are paused. */
     public boolean splitsPaused() {
         Records records = cluster.records();
         return DrRecord.of(records)
@@ -149,12 +153,12 @@ public final class ReplicationMode {
                 recovering ? seen.progress() : 0);
     }
 
-    /** A store says which status it goes by. */
+    /** Records the replication status from a store heartbeat. */
     public void storeReported(long storeId, StoreDRAutoSyncStatus status) {
         stores.put(storeId, status);
     }
 
-    /** A region says whether it is in both places. */
+    /** Records whether a region is replicated in both datacentres, from its heartbeat. */
     public void regionReported(long regionId, RegionReplicationStatus status) {
         if (recovery.statusId() != 0) {
             boolean both = status.getState() == RegionReplicationState.INTEGRITY_OVER_LABEL;
@@ -167,7 +171,7 @@ public final class ReplicationMode {
         }
     }
 
-    /** Does what is due; to be called every half second. */
+    /** Checks whether the state must change. Called every half second. */
     public void tick() {
         if (!entering.isDone() || !ReplicationSettings.of(cluster.records()).drAutoSync()) {
             return;
@@ -178,12 +182,14 @@ public final class ReplicationMode {
                         .thenAccept(move -> move.ifPresent(this::enter))
                         .exceptionally(
                                 failure -> {
-                                    LOG.debug("the replication mode waits: {}", failure.toString());
+                                    LOG.debug(
+                                            "skipped a replication state check: {}",
+                                            failure.toString());
                                     return null;
                                 });
     }
 
-    /** How often it has looked whether the state has to change; not at all in another mode. */
+    /** Returns the number of state checks. Checks run only in dr-auto-sync mode. */
     public long ticks() {
         return ticks.sum();
     }
@@ -192,7 +198,7 @@ public final class ReplicationMode {
         long now = wallMillis.getAsLong();
         Optional<DrStatus> status = DrRecord.of(cluster.records());
         if (status.isEmpty()) {
-            // After an unreadable status, the regions have to show that they are in sync.
+            // If the stored status is unreadable, regions must first confirm that they are in sync.
             boolean first = cluster.records().get(DrRecord.PATH) == null;
             DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
             return Optional.of(new DrAutoSync.Move(start, List.of()));
@@ -247,10 +253,10 @@ public final class ReplicationMode {
                         .handle(
                                 (done, failure) -> {
                                     if (failure == null) {
-                                        LOG.info("replication state={} begins", move.to().text());
+                                        LOG.info("entered replication state={}", move.to().text());
                                     } else {
                                         LOG.warn(
-                                                "replication state={} not entered: {}",
+                                                "failed to enter replication state={}: {}",
                                                 move.to().text(),
                                                 failure.toString());
                                     }

@@ -7,17 +7,19 @@ import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
 
-/** Notices when a running cluster is told to live in two places from now on. */
+/** Validates the stored replication status, and detects a switch to dr-auto-sync replication. */
 public final class ReplicationRecords implements RecordReader {
     private Runnable onSwitch = () -> {};
 
-    /** The term that was looked at last. */
+    /** The scheduling state of the last read. Loading the records in a new term is not a switch. */
     private Scheduling seen;
 
     private boolean drAutoSync;
 
     /**
-     * @param action runs on "regions"; set before the cluster runs
+     * Sets the callback for a switch. Call before the cluster starts.
+     *
+     * @param action runs on the "regions" thread
      */
     void onSwitch(Runnable action) {
         onSwitch = action;

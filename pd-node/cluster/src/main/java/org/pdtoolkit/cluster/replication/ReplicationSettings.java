@@ -7,11 +7,11 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.replication.DrPlaces;
 
 /**
- * The section {@code replication-mode} of the cluster's settings.
+ * The {@code replication-mode} section of the cluster configuration.
  *
- * @param drAutoSync whether the cluster lives in two places; else a majority of voters counts
- * @param name of the mode as it was set
- * @param pauseSplits whether no region is split while the places differ
+ * @param drAutoSync whether the mode is dr-auto-sync rather than majority
+ * @param name the configured mode name
+ * @param pauseSplits whether region splits are paused while the datacentres are not in sync
  */
 record ReplicationSettings(boolean drAutoSync, String name, DrPlaces places, boolean pauseSplits) {
 

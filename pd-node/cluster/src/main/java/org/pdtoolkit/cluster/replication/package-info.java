@@ -1,8 +1,8 @@
 /**
- * The replication mode: what stores are told of it, how it is stored, and when it changes. Which
- * state follows which, decides {@link org.pdtoolkit.schedule.replication.DrAutoSync}.
+ * The replication mode (majority or dr-auto-sync): its settings, its persisted status, and the
+ * status sent to stores. The state transitions are in {@link
+ * org.pdtoolkit.schedule.replication.DrAutoSync}.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.replication.ReplicationMode}. The nouns of gRPC and
- * HTTP use it; it knows none of them.
+ * <p>Start with {@link org.pdtoolkit.cluster.replication.ReplicationMode}.
  */
 package org.pdtoolkit.cluster.replication;

@@ -9,10 +9,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread: safe.
  */
 final class ClientBudget {
-    /** Every token request redistributes the group's rate among this many clients at most. */
+    /**
+     * Maximum clients per group. Every token request redistributes the group's rate among all of
+     * its clients.
+     */
     static final int GROUP_CLIENTS_MAX = 1_024;
 
-    /** A client takes about 256 bytes, and all of them may take a sixteenth of the heap. */
+    /**
+     * Heap size required per client: a client uses about 256 bytes, and all clients together may
+     * use a sixteenth of the heap.
+     */
     private static final long HEAP_BYTES_PER_CLIENT = 256 * 16;
 
     private final long clientsMax;
@@ -27,9 +33,10 @@ final class ClientBudget {
     }
 
     /**
-     * Counts a group's new client.
+     * Admits a new client of a group if the limits allow it.
      *
-     * @param groupClients including the new one; a group's first client is always admitted
+     * @param groupClients the group's client count, including the new client; the first client is
+     *     always admitted
      * @return false if the group must evict another client instead
      */
     boolean admit(int groupClients) {
@@ -40,7 +47,7 @@ final class ClientBudget {
         return true;
     }
 
-    /** Sets the count after silent clients have expired. */
+    /** Resets the client count after idle clients have expired. */
     void recount(long remaining) {
         clients.set(remaining);
     }

@@ -1,28 +1,31 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * The part of a group's tokens that belongs to one client. A client that needs more than there is
- * gets an advance on what will come, the dearer the larger it is: it has to make the tokens last.
+ * One client's share of a group's token bucket. A client that needs more tokens than it has borrows
+ * against future refills. The larger the loan, the longer the client must make the tokens last.
  *
  * <p>Source: {@code assignSlotTokens} in PD's {@code
  * pkg/mcs/resourcemanager/server/token_buckets.go}.
  */
 final class ClientTokens {
-    /** A client that saves up tokens may owe what comes in two rounds, any other in one. */
+    /**
+     * Number of loan tiers. A client whose burst limit is positive and at most its fill rate has
+     * only one tier.
+     */
     private static final int ROUNDS = 2;
 
-    /** At least this share of what comes in a period is given, whatever is owed. */
+    /** The minimum grant as a fraction of one period's refill, regardless of the client's debt. */
     private static final double LEAST_SHARE = 0.5;
 
     private static final double MILLIS_PER_SECOND = 1_000;
 
-    /** Less than 0: owed. */
+    /** The token balance; negative while the client is in debt. */
     double tokens;
 
     private double fillRate;
     private long burst;
 
-    /** Rates are whole numbers, rounded down. */
+    /** Sets the fill rate, rounded down to a whole number, and the burst limit. */
     void limit(double newFillRate, long newBurst) {
         fillRate = Math.floor(newFillRate);
         burst = newBurst;

@@ -1,13 +1,13 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * What a client asks for, in tokens a second: a moving average in which half of the weight is five
- * seconds old.
+ * A client's demand in tokens per second, as an exponential moving average with a half-life of five
+ * seconds.
  */
 final class Demand {
     private static final double HALF_LIFE_SECONDS = 5;
 
-    /** Less than that counts as nothing. */
+    /** Lower rates are rounded to 0. */
     private static final double RATE_MIN = 1;
 
     private static final double MILLIS_PER_SECOND = 1_000;
@@ -40,7 +40,7 @@ final class Demand {
         return lastMillis;
     }
 
-    /** False until two requests have come. */
+    /** Returns whether the rate is known, which takes two requests. */
     boolean known() {
         return known;
     }

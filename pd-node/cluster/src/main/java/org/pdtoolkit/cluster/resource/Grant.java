@@ -1,9 +1,10 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * Tokens for one client.
+ * The tokens granted to one client.
  *
- * @param burst what the client itself may save up, as in {@link TokenLimit}
- * @param trickleMillis the time over which the tokens are meant to be used; 0 for at once
+ * @param burst the client's burst limit, as in {@link TokenLimit}
+ * @param trickleMillis the time over which the client must spread the tokens; 0 allows immediate
+ *     use
  */
 public record Grant(double tokens, long burst, long trickleMillis) {}

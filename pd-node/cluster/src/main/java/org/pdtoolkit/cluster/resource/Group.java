@@ -14,7 +14,7 @@ import org.pdtoolkit.wire.resource_manager.TokenBucket;
 import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
 
 /**
- * One group on the leader: its settings, its tokens, and what its users have consumed.
+ * The leader's state of one resource group: settings, token bucket and consumption statistics.
  *
  * <p>Thread: safe.
  */
@@ -29,7 +29,7 @@ final class Group {
     private final GroupTokens tokens;
     private final Consumption.Builder consumption;
 
-    /** Without tokens and statistics. */
+    /** The group's settings, without token balance and statistics. */
     private ResourceGroup settings;
 
     /** Whether tokens or statistics have changed since they were saved. */
@@ -41,7 +41,7 @@ final class Group {
         this.consumption = consumption.toBuilder();
     }
 
-    /** The group that everybody is in: no limit. */
+    /** Returns the settings of the default group, which has no rate limit. */
     static ResourceGroup defaultSettings() {
         return ResourceGroup.newBuilder()
                 .setName(GroupId.DEFAULT)
@@ -60,9 +60,9 @@ final class Group {
     }
 
     /**
-     * A new group as a client describes it.
+     * Creates a group from a client's request.
      *
-     * @throws Refusal the description makes no sense
+     * @throws Refusal if the settings are invalid
      */
     static Group of(GroupId id, ResourceGroup message) {
         checkContent(message);
@@ -72,7 +72,7 @@ final class Group {
     /**
      * Parses stored settings, which may predate the checks on numbers and size.
      *
-     * @throws IllegalArgumentException the record is not that of a valid group with this id
+     * @throws IllegalArgumentException if the record is not a valid group with this id
      */
     static Group parse(GroupId id, Bytes record) {
         try {
@@ -93,7 +93,7 @@ final class Group {
 
     private static Group checked(GroupId id, ResourceGroup message) {
         String name = message.getName();
-        // An unpaired surrogate would be stored under another group's key.
+        // A name with an unpaired surrogate would be stored under another group's key.
         if (name.isEmpty()
                 || name.length() > NAME_MAX
                 || !Bytes.utf8(name).toUtf8().equals(id.name())) {
@@ -133,9 +133,9 @@ final class Group {
     }
 
     /**
-     * The group as clients see it.
+     * Returns the group as it is sent to clients.
      *
-     * @param statistics whether consumption is wanted
+     * @param statistics whether to include consumption statistics
      */
     synchronized ResourceGroup message(boolean statistics) {
         return message(settings, statistics);
@@ -147,7 +147,7 @@ final class Group {
             TokenBucket.Builder bucket = message.getRUSettingsBuilder().getRUBuilder();
             bucket.setTokens(tokens.tokens());
             if (bucket.getSettings().getFillRate() == 0) {
-                // Nobody can work at a rate of 0, so a group that begins gets another.
+                // A fill rate of 0 is replaced with a default on the first token request.
                 bucket.getSettingsBuilder().setFillRate((long) tokens.limit().fillRate());
             }
         }
@@ -157,20 +157,20 @@ final class Group {
         return message.build();
     }
 
-    /** Whether a group has a rate at all; without one it gets no tokens. */
+    /** Returns whether the group has RU settings. A group without them is granted no tokens. */
     private static boolean limited(ResourceGroup group) {
         return group.getRUSettings().hasRU();
     }
 
-    /** What is stored when the settings are to be changed. */
+    /** Returns the record to persist for the new settings {@code next}. */
     synchronized ResourceGroup record(ResourceGroup next) {
         return message(next, true);
     }
 
     /**
-     * The settings that a change would lead to.
+     * Returns the settings that would result from {@code change}, without applying them.
      *
-     * @throws Refusal the change makes no sense
+     * @throws Refusal if the change is invalid
      */
     synchronized ResourceGroup changed(GroupId id, ResourceGroup change) {
         checkContent(change);
@@ -191,9 +191,9 @@ final class Group {
     }
 
     /**
-     * Takes over changed settings.
+     * Applies new settings.
      *
-     * @param next what {@link #changed} has made of {@code change}
+     * @param next the result of {@link #changed} for {@code change}
      */
     synchronized void change(ResourceGroup next, ResourceGroup change) {
         settings = next;
@@ -205,8 +205,10 @@ final class Group {
     }
 
     /**
-     * @param service what the group's keyspace may get
-     * @return null when the group has no rate
+     * Grants tokens to a client.
+     *
+     * @param service the service limit of the group's keyspace
+     * @return the grant, or null if the group has no RU settings
      */
     synchronized Grant request(
             long client,
@@ -223,7 +225,7 @@ final class Group {
         if (rate == 0) {
             tokens.share(null);
         } else if (!tokens.shared() && tokens.limit().burst() < 0) {
-            // A client without a limit would not ask again.
+            // Impose a burst limit, because an unlimited client would not request tokens again.
             tokens.share(new ServiceShares.Share(ServiceShares.OWN, (long) rate));
         }
         int clients = tokens.clientCount();
@@ -238,13 +240,13 @@ final class Group {
         return given;
     }
 
-    /** Forgets silent clients, and returns how many remain. */
+    /** Removes idle clients and returns the number of remaining clients. */
     synchronized int expireClients(long nowMillis) {
         tokens.expireClients(nowMillis);
         return tokens.clientCount();
     }
 
-    /** Null when the group has no rate. */
+    /** Returns the group's limit and demand, or null if the group has no RU settings. */
     synchronized ServiceShares.Wish wish() {
         return limited(settings)
                 ? new ServiceShares.Wish(settings.getPriority(), tokens.limit(), tokens.demand())
@@ -280,7 +282,7 @@ final class Group {
         return new SavedState(tokens.saved(), consumption.build());
     }
 
-    /** Whether there is something new to save; false until there is again. */
+    /** Returns whether the group has unsaved state, and clears that flag. */
     synchronized boolean takeUsed() {
         boolean result = used;
         used = false;

@@ -5,16 +5,14 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.wire.resource_manager.KeyspaceIDValue;
 
 /**
- * Names a group; groups of different keyspaces may have the same name.
+ * Identifies a resource group. Groups in different keyspaces may have the same name.
  *
- * <p>TiDB watches the keys of settings, so they are part of the contract.
- *
- * @param keyspace {@link #NO_KEYSPACE} for those that belong to none
+ * @param keyspace the keyspace id, or {@link #NO_KEYSPACE}
  */
 public record GroupId(long keyspace, String name) implements Comparable<GroupId> {
     public static final long NO_KEYSPACE = 0xffff_ffffL;
 
-    /** The group of everyone who was given no other. It is always there. */
+    /** Name of the group for users who are not assigned to another group. It always exists. */
     public static final String DEFAULT = "default";
 
     static final String SETTINGS = "resource_group/settings/";
@@ -28,7 +26,7 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
     private static final Comparator<GroupId> ORDER =
             Comparator.comparingLong(GroupId::keyspace).thenComparing(GroupId::name);
 
-    /** The keyspace that a request names. */
+    /** Returns the keyspace id of a request, or {@link #NO_KEYSPACE} if none is given. */
     public static long keyspaceOf(boolean given, KeyspaceIDValue id) {
         return given ? Integer.toUnsignedLong(id.getValue()) : NO_KEYSPACE;
     }
@@ -37,17 +35,17 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
         return name.equals(DEFAULT);
     }
 
-    /** Value: resource_manager.ResourceGroup. */
+    /** Returns the key of the group's resource_manager.ResourceGroup. */
     Bytes settingsKey() {
         return key(SETTINGS, KEYSPACE_SETTINGS);
     }
 
-    /** Value: JSON, see {@link SavedState}. */
+    /** Returns the key of the group's {@link SavedState}. */
     Bytes statesKey() {
         return key(STATES, KEYSPACE_STATES);
     }
 
-    /** Value: JSON, see {@link ServiceLimit}. */
+    /** Returns the key of a keyspace's {@link ServiceLimit}. */
     static Bytes serviceLimitKey(long keyspace) {
         return Bytes.utf8(SERVICE_LIMITS + keyspace);
     }
@@ -58,9 +56,9 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
     }
 
     /**
-     * The group that a key below one of the prefixes belongs to.
+     * Parses the group id from a key that starts with {@code prefix}.
      *
-     * @throws IllegalArgumentException it does not name one
+     * @throws IllegalArgumentException if the key has no valid keyspace id
      */
     static GroupId ofKey(String prefix, String key) {
         String rest = key.substring(prefix.length());

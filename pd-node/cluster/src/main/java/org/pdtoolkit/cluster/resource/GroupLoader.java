@@ -30,7 +30,10 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
         }
     }
 
-    /** Tokens and statistics are saved again after the group's next use. */
+    /**
+     * Restores tokens and statistics. An unreadable state is overwritten after the group's next
+     * use.
+     */
     private static void restore(Group group, KeyValue state) {
         try {
             if (state != null) {
@@ -55,16 +58,16 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
                     requireKey(GroupId.serviceLimitKey(keyspace), pair);
                     double rate = Double.parseDouble(pair.value().toUtf8());
                     if (!Double.isFinite(rate) || rate < 0) {
-                        throw new IllegalArgumentException("not a rate: " + rate);
+                        throw new IllegalArgumentException("invalid service limit: " + rate);
                     }
                     into.put(keyspace, new ServiceLimit(TokenAmounts.quantity(rate), nowMillis));
                 });
     }
 
-    /** Rejects keys that only decode to a valid one, such as those that are not UTF-8. */
+    /** Rejects a key that differs from its re-encoded form, such as a key that is not UTF-8. */
     private static void requireKey(Bytes expected, KeyValue pair) {
         if (!expected.equals(pair.key())) {
-            throw new IllegalArgumentException("malformed key, which only etcdctl can delete");
+            throw new IllegalArgumentException("malformed key; delete it with etcdctl");
         }
     }
 

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The tokens of one group, and how its clients share them: each gets an even part, and what some
- * leave over goes to those that need more.
+ * The token bucket of one group. The clients share the fill rate equally, and any unused share goes
+ * to clients with higher demand.
  *
- * <p>Pure: the time comes with the calls. Not thread-safe.
+ * <p>Reads no clock: callers pass the time. Not thread-safe.
  *
  * <p>Source: {@code GroupTokenBucket} in PD's {@code
  * pkg/mcs/resourcemanager/server/token_buckets.go}.
@@ -22,13 +22,13 @@ final class GroupTokens {
     private static final ServiceShares.Share NO_SHARE =
             new ServiceShares.Share(ServiceShares.OWN, ServiceShares.OWN);
 
-    /** Those that need tokens. */
+    /** The clients that currently need tokens, by client id. */
     private final Map<Long, ClientTokens> clients = new TreeMap<>();
 
     private final Map<Long, Demand> demands = new TreeMap<>();
     private TokenLimit limit;
 
-    /** Instead of {@link #limit}, where it is not {@link ServiceShares#OWN}. */
+    /** Overrides {@link #limit}, except for components that are {@link ServiceShares#OWN}. */
     private ServiceShares.Share share = NO_SHARE;
 
     private double tokens;
@@ -36,13 +36,16 @@ final class GroupTokens {
     private boolean started;
     private boolean limitChanged;
 
-    /** What clients had beyond their part when the parts were made anew; it is shared out again. */
+    /**
+     * Tokens taken from clients that exceeded their burst limit. They are added to the next refill.
+     */
     private double surplus;
 
     /**
-     * What of it is stored.
+     * The persisted state of the bucket.
      *
-     * @param started whether the first request has come; the others mean nothing before
+     * @param started whether the bucket has served a request; the other components are valid only
+     *     if true
      */
     record Saved(double tokens, long filledMillis, boolean started) {}
 
@@ -69,13 +72,13 @@ final class GroupTokens {
         started = saved.started();
     }
 
-    /** Sets another limit; debts under the old one are forgiven. */
+    /** Sets a new limit. Debts incurred under the old limit are cancelled. */
     void limit(TokenLimit newLimit) {
         limit = newLimit;
         limitChanged = true;
     }
 
-    /** What the keyspace leaves to this group; null: as much as it wants. */
+    /** Sets this group's share of the keyspace's service limit; null means unrestricted. */
     void share(ServiceShares.Share newShare) {
         share = newShare == null ? NO_SHARE : newShare;
     }
@@ -84,7 +87,7 @@ final class GroupTokens {
         return share != NO_SHARE;
     }
 
-    /** What the clients ask for in a second. */
+    /** Returns the total demand of all clients, in tokens per second. */
     double demand() {
         return demands.values().stream().mapToDouble(Demand::tokensPerSecond).sum();
     }
@@ -101,7 +104,7 @@ final class GroupTokens {
         tokens = TokenAmounts.balance(tokens + more);
     }
 
-    /** Tokens that were granted and then not given, for later. */
+    /** Returns tokens that the service limit withheld from a grant to the bucket. */
     void giveBack(double granted) {
         if (current().burst() > 0) {
             surplus += granted;
@@ -109,10 +112,10 @@ final class GroupTokens {
     }
 
     /**
-     * Gives tokens to a client.
+     * Grants tokens to a client.
      *
-     * @param wanted 0 when the client needs none: its part goes to the others
-     * @param periodMillis when the client means to ask again
+     * @param wanted the number of tokens; 0 releases the client's share to the other clients
+     * @param periodMillis the time until the client's next request
      */
     Grant request(long client, double wanted, long periodMillis, long nowMillis) {
         double fresh = fill(nowMillis);
@@ -133,7 +136,7 @@ final class GroupTokens {
         return grant;
     }
 
-    /** Lets the time since the last request work; how many tokens came of it. */
+    /** Refills the bucket for the time since the last request, and returns the tokens added. */
     private double fill(long nowMillis) {
         if (!started) {
             start(nowMillis);
@@ -173,7 +176,7 @@ final class GroupTokens {
         return demands.size();
     }
 
-    /** Forgets clients that have been silent for ten minutes. */
+    /** Removes clients that have sent no request for ten minutes. */
     void expireClients(long nowMillis) {
         long longAgo = nowMillis - CLIENT_FORGOTTEN_MILLIS;
         if (demands.values().removeIf(demand -> demand.lastRequestMillis() <= longAgo)) {
@@ -181,7 +184,7 @@ final class GroupTokens {
         }
     }
 
-    /** Forgets the client that has been silent for longest; the group keeps that client's debt. */
+    /** Removes the client that has been idle for longest. The group keeps that client's debt. */
     void evictClientOtherThan(long kept) {
         demands.entrySet().stream()
                 .filter(client -> client.getKey() != kept)
@@ -244,7 +247,9 @@ final class GroupTokens {
         client.limit(rate, (long) burst);
     }
 
-    /** How the fill rate is divided. The sum is the whole. */
+    /**
+     * Divides the fill rate {@code whole} among the clients, and returns the rates by client id.
+     */
     private Map<Long, Double> rates(double whole) {
         double even = whole / clients.size();
         Map<Long, Double> rates = new TreeMap<>();

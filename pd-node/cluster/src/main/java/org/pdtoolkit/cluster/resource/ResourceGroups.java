@@ -30,17 +30,18 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 
 /**
- * All resource groups, on the PD leader: read when a term begins, in memory while it lasts. What
- * clients change is stored first; tokens and statistics are saved every now and then.
+ * Manages all resource groups on the PD leader. Groups are loaded at the start of a term and cached
+ * for that term. Changes are persisted before they take effect; token balances and statistics are
+ * persisted periodically.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link Refusal} or a failure of placement.
+ * <p>Thread: any; never blocks. Futures fail with {@link Refusal} or {@link PlacementException}.
  */
 public final class ResourceGroups implements Duty {
     private static final Logger LOG = LogManager.getLogger(ResourceGroups.class);
     private static final int WRITES_MAX = 100;
     private static final int WAITING_MAX = 4_096;
 
-    /** Stands in for every keyspace without a limit; its rate is never set. */
+    /** Shared by all keyspaces without a service limit; its rate is never set. */
     private static final ServiceLimit NO_LIMIT = new ServiceLimit(0, 0);
 
     private final ReplicatedKv kv;
@@ -48,17 +49,20 @@ public final class ResourceGroups implements Duty {
     private final UnreadableKeys unreadable;
     private final ClientBudget clientBudget = ClientBudget.ofHeap();
 
-    /** Orders writes, so that memory follows the store and each sees the quota after the last. */
+    /**
+     * Serializes writes, so that the cache is updated in store order and each quota check includes
+     * the previous write.
+     */
     private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
-    /** Null while this member does not lead. */
+    /** Null while this member is not leader. */
     private volatile Held held;
 
     /**
-     * The groups of one term.
+     * The cached state of one leader term.
      *
-     * @param guard what every write of the term requires
-     * @param limits by keyspace; one without has none
+     * @param writer writes only while the term lasts
+     * @param limits the service limits by keyspace id; a keyspace without an entry is unlimited
      */
     private record Held(
             List<Compare> guard,
@@ -74,7 +78,7 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * @param wallMillis unix time, by which tokens come in
+     * @param wallMillis the Unix time, used to refill token buckets
      * @param unreadable receives the records that cannot be parsed
      */
     public ResourceGroups(ReplicatedKv kv, LongSupplier wallMillis, UnreadableKeys unreadable) {
@@ -94,9 +98,9 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * The same with what every write of the term has to require.
+     * Loads the groups for a new term.
      *
-     * @param done gets a reason when it went wrong, else null
+     * @param done receives null on success, or the error message
      */
     public void begin(List<Compare> guard, Consumer<String> done) {
         Held begun = new Held(guard);
@@ -112,7 +116,10 @@ public final class ResourceGroups implements Duty {
                                                 : KvException.unwrapped(failure).getMessage()));
     }
 
-    /** Earlier leaders' writes are applied here, and no other member writes, so reads are local. */
+    /**
+     * Loads all groups. Local reads suffice, because this member has applied the writes of earlier
+     * leaders and no other member writes.
+     */
     private CompletableFuture<Void> load(Held begun) {
         GroupLoader loader = new GroupLoader(new StoreSnapshot(kv::range, 0), unreadable);
         loader.loadGroups(begun.groups());
@@ -120,7 +127,7 @@ public final class ResourceGroups implements Duty {
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
         Group fresh = Group.of(id, Group.defaultSettings());
         boolean absent = begun.groups().putIfAbsent(id, fresh) == null;
-        // Not subject to the quota: a full store must not keep this member from leading.
+        // Ignore the quota: a full store must not prevent this member from becoming leader.
         return absent && !unreadable.contains(id.settingsKey())
                 ? commit(begun, stored(id, fresh))
                 : CompletableFuture.completedFuture(null);
@@ -148,7 +155,7 @@ public final class ResourceGroups implements Duty {
                 Op.Put.of(id.statesKey(), group.state().encode()));
     }
 
-    /** Writes within the quota. Must run as a task of {@link #changes}. */
+    /** Persists the writes, subject to the quota. Must run as a task of {@link #changes}. */
     private CompletableFuture<Void> write(Held mine, List<Op> writes) {
         try {
             kv.requireSpace(Op.Txn.when(List.of(), writes));
@@ -186,7 +193,7 @@ public final class ResourceGroups implements Duty {
         return now;
     }
 
-    /** The groups of a keyspace by name. */
+    /** Returns the groups of a keyspace, sorted by name. */
     public List<ResourceGroup> list(long keyspace, boolean statistics) {
         Held now = held();
         Group fallback = defaultGroup(now, keyspace);
@@ -196,13 +203,15 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * @throws Refusal there is no such group
+     * Returns a group.
+     *
+     * @throws Refusal if the group does not exist
      */
     public ResourceGroup get(GroupId id, boolean statistics) {
         return existing(held(), id).message(statistics);
     }
 
-    /** Null when there is none; the default group comes into being when it is asked for. */
+    /** Returns a group, or null if it does not exist. The default group is created on first use. */
     Group find(GroupId id) {
         Held now = held();
         return id.isDefault() ? defaultGroup(now, id.keyspace()) : now.groups().get(id);
@@ -220,7 +229,7 @@ public final class ResourceGroups implements Duty {
         throw new Refusal(DataErrors.RESOURCE_GROUP_NOT_FOUND, id.name());
     }
 
-    /** A keyspace counts as known while it has any group. */
+    /** Checks that the keyspace has at least one group. */
     private static void requireKeyspace(Held now, GroupId id) {
         GroupId first = now.groups().ceilingKey(new GroupId(id.keyspace(), ""));
         if (first == null || first.keyspace() != id.keyspace()) {
@@ -229,8 +238,9 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * Returns a keyspace's default group, creating it on first use. One that cannot be stored
-     * serves this request only, so that reads cannot fill the heap past the quota.
+     * Returns a keyspace's default group, creating it on first use. If the new group cannot be
+     * persisted, it is dropped from the cache, so that reads cannot fill the heap once the quota is
+     * reached.
      */
     private Group defaultGroup(Held now, long keyspace) {
         GroupId id = new GroupId(keyspace, GroupId.DEFAULT);
@@ -252,7 +262,8 @@ public final class ResourceGroups implements Duty {
                     .exceptionally(
                             failure -> {
                                 LOG.debug(
-                                        "default group of keyspace {} not stored: {}",
+                                        "failed to persist the default resource group of"
+                                                + " keyspace {}: {}",
                                         keyspace,
                                         failure.toString());
                                 now.groups().remove(id, fresh);
@@ -262,7 +273,7 @@ public final class ResourceGroups implements Duty {
         return fresh;
     }
 
-    /** Adds a group; one with the same id is replaced. */
+    /** Adds a group, replacing any group with the same id. */
     public CompletableFuture<Void> add(GroupId id, ResourceGroup message) {
         Held now = held();
         Group group = Group.of(id, message);
@@ -271,13 +282,13 @@ public final class ResourceGroups implements Duty {
                 () -> write(now, stored(id, group)).thenRun(() -> now.groups().put(id, group)));
     }
 
-    /** Changes the settings of a group; its mode stays as it is. */
+    /** Changes the settings of a group. The mode cannot be changed. */
     public CompletableFuture<Void> modify(GroupId id, ResourceGroup change) {
         Held now = held();
         if (id.name().isEmpty()) {
             throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
-        // Rejects a bad request before it is queued; the group may change until its turn.
+        // Validate before queueing, and again in the task because the group may have changed.
         existing(now, id).changed(id, change);
         return changes.submit(
                 () -> {
@@ -289,7 +300,7 @@ public final class ResourceGroups implements Duty {
                 });
     }
 
-    /** Deletes a group, also one whose stored settings cannot be parsed. */
+    /** Deletes a group, even if its stored settings cannot be parsed. */
     public CompletableFuture<Void> delete(GroupId id) {
         Held now = held();
         if (!unreadable.contains(id.settingsKey())) {
@@ -303,7 +314,7 @@ public final class ResourceGroups implements Duty {
         return changes.submit(() -> write(now, deletes).thenRun(() -> now.groups().remove(id)));
     }
 
-    /** What the groups of a keyspace may get together; no limit unless one was set. */
+    /** Returns the service limit of a keyspace, which is unlimited unless one was set. */
     ServiceLimit serviceLimit(long keyspace) {
         return held().limits().getOrDefault(keyspace, NO_LIMIT);
     }
@@ -316,7 +327,7 @@ public final class ResourceGroups implements Duty {
         return clientBudget;
     }
 
-    /** How that limit stands; empty: the keyspace has no groups. */
+    /** Returns the state of a keyspace's service limit, or empty if the keyspace has no groups. */
     public Optional<ServiceLimit.State> serviceLimitOf(long keyspace) {
         GroupId first = held().groups().ceilingKey(new GroupId(keyspace, ""));
         return first == null || first.keyspace() != keyspace
@@ -325,7 +336,9 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * @param rate tokens a second; 0: no limit
+     * Sets the service limit of a keyspace.
+     *
+     * @param rate tokens per second, or 0 for no limit
      */
     public CompletableFuture<Void> limitService(long keyspace, double rate) {
         Held now = held();
@@ -338,7 +351,9 @@ public final class ResourceGroups implements Duty {
                                 .thenRun(() -> ownLimit(now, keyspace).rate(rate, nowMillis())));
     }
 
-    /** Divides each limit among the groups anew, by what they use; to be called every second. */
+    /**
+     * Redistributes each service limit among the keyspace's groups by demand. Called every second.
+     */
     public void shareLimits() {
         Held now = held;
         if (now == null) {
@@ -374,7 +389,7 @@ public final class ResourceGroups implements Duty {
     }
 
     /**
-     * Saves the state of groups that were used, and forgets silent clients. Called every minute.
+     * Persists the state of groups that were used, and removes idle clients. Called every minute.
      */
     public void save() {
         Held now = held;
@@ -395,7 +410,9 @@ public final class ResourceGroups implements Duty {
             changes.submit(() -> write(now, states(now, batch)))
                     .exceptionally(
                             failure -> {
-                                LOG.warn("resource groups were not saved: {}", failure.toString());
+                                LOG.warn(
+                                        "failed to persist resource group states: {}",
+                                        failure.toString());
                                 return null;
                             });
         }

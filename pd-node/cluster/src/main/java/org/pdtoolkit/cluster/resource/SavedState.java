@@ -11,7 +11,8 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.resource_manager.Consumption;
 
 /**
- * What a new leader continues a group with, as PD writes it down every minute.
+ * A group's token balance and consumption, persisted every minute in PD's format and restored by a
+ * new leader.
  *
  * <p>Source: {@code GroupStates} in PD's {@code pkg/mcs/resourcemanager/server/resource_group.go}.
  */
@@ -35,7 +36,9 @@ record SavedState(GroupTokens.Saved tokens, Consumption consumption) {
     }
 
     /**
-     * @throws IllegalArgumentException it cannot be read
+     * Parses the stored JSON.
+     *
+     * @throws IllegalArgumentException if it is malformed
      */
     static SavedState decode(Bytes json) {
         Map<?, ?> state = fields(JsonTree.parse(json));
@@ -67,7 +70,7 @@ record SavedState(GroupTokens.Saved tokens, Consumption consumption) {
         try {
             return OffsetDateTime.parse(time).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException("not a time: " + time, e);
+            throw new IllegalArgumentException("invalid last_update time: " + time, e);
         }
     }
 

@@ -1,15 +1,15 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * What all groups of a keyspace together get in a second, whatever their own limits say. No client
- * may borrow from the future, as a client can with the limit of its group.
+ * Limits the total token rate of all groups in a keyspace, regardless of their own limits. Unlike a
+ * group's limit, it does not allow borrowing.
  *
  * <p>Source: PD's {@code pkg/mcs/resourcemanager/server/service_limit.go}.
  *
  * <p>Thread: safe.
  */
 public final class ServiceLimit {
-    /** Clients ask every five seconds, so that much is saved up. */
+    /** Bucket capacity in seconds of refill. Clients request tokens every five seconds. */
     private static final double SAVED_SECONDS = 5;
 
     private static final double MILLIS_PER_SECOND = 1_000;
@@ -19,10 +19,10 @@ public final class ServiceLimit {
     private long filledMillis;
 
     /**
-     * How it stands.
+     * A snapshot of the limit.
      *
-     * @param rate tokens a second; 0: no limit
-     * @param filledMillis unix time up to which tokens have come in
+     * @param rate tokens per second, or 0 for no limit
+     * @param filledMillis the Unix time of the last refill
      */
     public record State(double rate, double available, long filledMillis) {}
 
@@ -49,7 +49,7 @@ public final class ServiceLimit {
             available = 0;
             filledMillis = nowMillis;
         } else {
-            // What the old rate has saved up may be too much for the new one.
+            // Refilling also caps the balance at the capacity for the new rate.
             fill(nowMillis);
         }
     }
@@ -62,7 +62,10 @@ public final class ServiceLimit {
         }
     }
 
-    /** What is left of a grant. It has to last for as long as the limit takes to bring it in. */
+    /**
+     * Reduces a grant to the available tokens, and extends its trickle time to at least the time
+     * needed to refill them.
+     */
     synchronized Grant limited(Grant grant, long nowMillis) {
         if (rate <= 0) {
             return grant;

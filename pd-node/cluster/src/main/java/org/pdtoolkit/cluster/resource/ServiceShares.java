@@ -7,29 +7,29 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Divides the {@link ServiceLimit} of a keyspace among its groups. The most important ones come
- * first, by what they really use. Of equal ones each first gets what its own rate entitles it to,
- * then what it uses beyond that.
+ * Divides the {@link ServiceLimit} of a keyspace among its groups, by demand and in order of
+ * priority. Within one priority, demand up to each group's fill rate is met first, then burst
+ * demand.
  *
- * <p>Pure. Source: {@code conciliateFillRates} in PD's {@code
+ * <p>Has no side effects. Source: {@code conciliateFillRates} in PD's {@code
  * pkg/mcs/resourcemanager/server/keyspace_manager.go}.
  */
 final class ServiceShares {
-    /** The group's own setting counts. */
+    /** Marks a component of a {@link Share} that does not override the group's own setting. */
     static final int OWN = -1;
 
     /**
-     * What a group would like.
+     * A group's priority, limit and demand.
      *
-     * @param demand tokens a second that its clients ask for; 0: it is idle
+     * @param demand the tokens per second that the group's clients request; 0 if the group is idle
      */
     record Wish(int priority, TokenLimit limit, double demand) {
-        /** What it uses within its rate. */
+        /** Returns the demand up to the fill rate. */
         double basic() {
             return Math.min(demand, limit.fillRate());
         }
 
-        /** What it uses beyond that, if it may. */
+        /** Returns the demand above the fill rate, or 0 if the group may not burst. */
         double extra() {
             boolean may = limit.burst() < 0 || limit.burst() > limit.fillRate();
             return may ? Math.max(0, demand - limit.fillRate()) : 0;
@@ -37,9 +37,9 @@ final class ServiceShares {
     }
 
     /**
-     * What a group gets instead of its own limit; {@link #OWN} leaves that as it is.
+     * Overrides a group's own limit, except for components that are {@link #OWN}.
      *
-     * @param fillRate tokens a second
+     * @param fillRate tokens per second
      */
     record Share(double fillRate, long burst) {}
 
@@ -51,7 +51,7 @@ final class ServiceShares {
     }
 
     /**
-     * Groups that are idle while nothing is left keep what they had: they are not in the answer.
+     * Returns the new shares. Groups that are omitted, which are idle, keep their current share.
      */
     static Map<GroupId, Share> of(double limit, Map<GroupId, Wish> wishes) {
         ServiceShares divided = new ServiceShares(limit);
@@ -92,7 +92,10 @@ final class ServiceShares {
         }
     }
 
-    /** Those that use least of their rates first: what they leave over is for the others. */
+    /**
+     * Divides the remaining rate in proportion to the fill rates. Groups with the lowest
+     * utilization go first, so that their unused share passes to the others.
+     */
     private void divideRates(Map<GroupId, Wish> equals) {
         List<Map.Entry<GroupId, Wish>> modestFirst = new ArrayList<>(equals.entrySet());
         modestFirst.sort(
@@ -101,7 +104,7 @@ final class ServiceShares {
         double rates = equals.values().stream().mapToDouble(wish -> wish.limit().fillRate()).sum();
         for (Map.Entry<GroupId, Wish> each : modestFirst) {
             Wish wish = each.getValue();
-            // Not a division by zero when only groups without a rate are left.
+            // The comparison avoids a division by zero if all remaining groups have a rate of 0.
             double own = wish.limit().fillRate();
             double part = own < rates ? left * own / rates : left;
             double rate = Math.min(wish.basic(), part);

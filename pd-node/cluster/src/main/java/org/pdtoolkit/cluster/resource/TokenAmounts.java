@@ -12,7 +12,7 @@ import org.pdtoolkit.wire.resource_manager.TokenBucket;
  * group, and cannot be written as JSON.
  */
 final class TokenAmounts {
-    /** Above any 64-bit fill rate, and small enough that sums and products stay finite. */
+    /** Larger than any 64-bit fill rate, and small enough that sums and products stay finite. */
     static final double MAX = 1e20;
 
     private static final FieldDescriptor BALANCE =
@@ -20,20 +20,20 @@ final class TokenAmounts {
 
     private TokenAmounts() {}
 
-    /**
-     * Returns a usable quantity: 0 for NaN, infinities and negative numbers, at most the maximum.
-     */
+    /** Clamps a value to between 0 and {@link #MAX}. NaN and infinities become 0. */
     static double quantity(double value) {
         return Math.max(0, balance(value));
     }
 
-    /** Like {@link #quantity} for a bucket's balance, which is negative while tokens are owed. */
+    /** Like {@link #quantity}, but allows negative values, which represent a bucket's debt. */
     static double balance(double value) {
         return Double.isFinite(value) ? Math.max(-MAX, Math.min(MAX, value)) : 0;
     }
 
     /**
-     * @throws Refusal the value is out of range
+     * Checks that a value is between {@code min} and {@link #MAX}.
+     *
+     * @throws Refusal if the value is out of range
      */
     static void check(String name, double value, double min) {
         if (!(value >= min && value <= MAX)) {
@@ -44,7 +44,7 @@ final class TokenAmounts {
     /**
      * Checks every floating-point field of a resource group.
      *
-     * @throws Refusal a value is out of range
+     * @throws Refusal if a value is out of range
      */
     static void check(Message message) {
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
@@ -56,7 +56,9 @@ final class TokenAmounts {
         }
     }
 
-    /** Replaces the values that {@link #check} rejects; older versions have stored them. */
+    /**
+     * Clamps the values that {@link #check} rejects. Older versions may have stored such values.
+     */
     @SuppressWarnings("unchecked")
     static <M extends Message> M sanitized(M message) {
         Message.Builder result = message.toBuilder();

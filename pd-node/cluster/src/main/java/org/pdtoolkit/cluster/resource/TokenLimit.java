@@ -1,27 +1,27 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * How fast a group may work.
+ * The rate limit of a group.
  *
- * @param fillRate tokens a second
- * @param burst most tokens that are saved up, or one of the constants here
+ * @param fillRate tokens per second
+ * @param burst the bucket capacity, or {@link #UNLIMITED}, {@link #MODERATED} or {@link #NONE}
  */
 record TokenLimit(double fillRate, long burst) {
-    /** Any demand is met. */
+    /** Burst limit with which every request is granted in full. */
     static final long UNLIMITED = -1;
 
-    /** Somewhat more than the fill rate. */
+    /** Burst limit that allows {@link #MODERATED_EXTRA} tokens per second above the fill rate. */
     static final long MODERATED = -2;
 
-    /** Nothing is saved up. */
+    /** Burst limit with which no tokens accumulate. */
     static final long NONE = 0;
 
-    /** What moderated groups get beyond their fill rate. */
+    /** Tokens per second that moderated groups may use above their fill rate. */
     private static final double MODERATED_EXTRA = 10_000;
 
     private static final double RATE_MAX = Integer.MAX_VALUE;
 
-    /** The limit in plain numbers: a moderated one is a fill rate and a burst. */
+    /** Returns this limit with {@link #MODERATED} resolved to a concrete fill rate and burst. */
     TokenLimit plain() {
         if (burst != MODERATED) {
             return this;
@@ -30,7 +30,7 @@ record TokenLimit(double fillRate, long burst) {
         return new TokenLimit(rate, (long) rate);
     }
 
-    /** Whether tokens are counted at all. */
+    /** Returns whether the group keeps a token balance under this limit. */
     boolean counted() {
         return burst != UNLIMITED && burst != NONE;
     }

@@ -15,15 +15,21 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
 
 /**
- * Gives tokens to TiDB servers and takes in what they have used.
+ * Grants tokens to TiDB servers and records their consumption.
  *
  * <p>Thread: any; never blocks.
  */
 public final class TokenService {
-    /** Clients send 5 s. A client may borrow the tokens of its whole period. */
+    /**
+     * Caps the request period, because a client may borrow a whole period's tokens. Clients send 5
+     * s.
+     */
     private static final long PERIOD_MILLIS_MAX = 60_000;
 
-    /** Clients send one; each costs time in proportion to the clients of the group. */
+    /**
+     * Maximum token requests per group in one message. Clients send one, and each takes time in
+     * proportion to the group's client count.
+     */
     private static final int GROUP_REQUESTS_MAX = 64;
 
     private final ResourceGroups groups;
@@ -33,10 +39,12 @@ public final class TokenService {
     }
 
     /**
-     * Responds for every group that exists, in the order of the request. An amount that is NaN,
-     * infinite or negative counts as 0: an error would end the stream for all the client's groups.
+     * Returns a response for every requested group that exists, in request order. An amount that is
+     * NaN, infinite or negative counts as 0, because an error would end the stream for all of the
+     * client's groups.
      *
-     * @throws Refusal a part of it contradicts itself
+     * @throws Refusal if an item is marked both background and TiFlash, or a group has too many
+     *     requests
      */
     public TokenBucketsResponse answer(TokenBucketsRequest request) {
         checkRepetitions(request);

@@ -1,9 +1,8 @@
 /**
- * Resource groups: how much work their users may ask of the stores, and the tokens by which TiDB
- * servers share it.
+ * Resource groups: rate limits in request units (RU), and the token buckets through which TiDB
+ * servers share them.
  *
- * <p>Start with {@link org.pdtoolkit.server.pd.resource.ResourceGroups}; how tokens are given out
- * is in {@link org.pdtoolkit.server.pd.resource.GroupTokens}, which is pure. The nouns of gRPC and
- * HTTP use this package; it knows none of them.
+ * <p>Start with {@link org.pdtoolkit.cluster.resource.ResourceGroups}. The token algorithm is in
+ * {@link org.pdtoolkit.cluster.resource.GroupTokens}.
  */
 package org.pdtoolkit.cluster.resource;

@@ -23,8 +23,8 @@ import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 
 /**
- * The real store in memory, of one member that leads: every call is answered before it returns, and
- * watches are told at once.
+ * The real KV state machine in memory, as a single-member leader. Every call completes, and
+ * notifies watches, before it returns.
  */
 public final class MemoryKv implements ReplicatedKv, PdKv {
     public static final String ROOT = "/pd/7/";
@@ -47,12 +47,12 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
         }
         delivering = true;
         while (machine.watches().work()) {
-            // the next step
+            // Each call performs one step of delivery.
         }
         delivering = false;
     }
 
-    /** Value of a key; null when there is none. */
+    /** Returns the value of a key, or null if it does not exist. */
     public String get(String key) {
         KeyValue pair = machine.range(Op.Range.of(Bytes.utf8(key))).first();
         return pair == null ? null : pair.value().toUtf8();
@@ -63,7 +63,7 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
         return this;
     }
 
-    /** Forgets all revisions before the present one. */
+    /** Compacts all revisions before the current one. */
     public void compact() {
         apply(new Command.Compact(machine.revision()), Function.identity());
     }

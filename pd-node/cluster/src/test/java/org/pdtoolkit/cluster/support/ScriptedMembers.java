@@ -8,12 +8,12 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 
-/** Removes members as a test says; knows no other change. */
+/** A stub that supports only member removal, through a callback of the test. */
 public final class ScriptedMembers implements MemberChanges {
     private final LongPredicate removal;
 
     /**
-     * @param removal removes a member by its id; false when there is none
+     * @param removal removes a member by id, and returns false if the member does not exist
      */
     public ScriptedMembers(LongPredicate removal) {
         this.removal = removal;

@@ -24,13 +24,16 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.id.IdPool;
 
-/** A placement layer whose state a test sets; it records what was asked of it. */
+/**
+ * A fake placement layer. Tests set its state through the fields, and it records the calls it
+ * receives.
+ */
 public final class ScriptedPlacement
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster {
     public volatile long clusterId = 0x8000_0000_0000_0007L;
     public volatile boolean serving = true;
 
-    /** Still PD leader when it does not serve. */
+    /** Whether this member remains PD leader while {@link #serving} is false. */
     public volatile boolean fenced;
 
     public volatile boolean bootstrapped;
@@ -44,12 +47,12 @@ public final class ScriptedPlacement
     /** Leader priorities by member name; members of one cluster may share the map. */
     public volatile Map<String, Integer> priorities = new ConcurrentHashMap<>();
 
-    /** Told the name when leadership is handed over. */
+    /** Called with the target's name on a leader transfer. */
     public volatile Consumer<String> onTransfer = name -> {};
 
     public volatile List<Election> elections = List.of();
 
-    /** Who serves each datacentre. Local timestamps are on when there is any. */
+    /** The allocator's member for each datacentre. Local TSO is enabled if this is not empty. */
     public volatile Map<String, Optional<Member>> allocators = Map.of();
 
     /** Datacentres whose allocators are on this member. */
@@ -59,7 +62,7 @@ public final class ScriptedPlacement
     private final IdPool idPool = new IdPool();
     private final AtomicLong timestamps = new AtomicLong(1L << 40);
 
-    /** What a timestamp request does; by default it counts up. */
+    /** Serves timestamp requests. The default returns increasing numbers. */
     public volatile LongUnaryOperator timestampSource = this::nextTimestamp;
 
     public static Member member(int number) {
@@ -109,7 +112,7 @@ public final class ScriptedPlacement
         return timestampSource.applyAsLong(count);
     }
 
-    /** Answers on another thread while there are datacentres. */
+    /** Completes on another thread if Local TSO is enabled. */
     @Override
     public CompletableFuture<Long> agreeOnTimestamps(long count) {
         return allocators.isEmpty()

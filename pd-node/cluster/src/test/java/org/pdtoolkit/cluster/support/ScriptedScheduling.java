@@ -21,8 +21,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
 
 /**
- * The running cluster without threads and without a store: functions run at once, and what they
- * write is true at once.
+ * A fake running cluster without threads or a KV store. Functions run, and their writes take
+ * effect, immediately.
  */
 public final class ScriptedScheduling implements PdScheduling {
     private final AtomicLong ids = new AtomicLong(1_000);
@@ -32,20 +32,20 @@ public final class ScriptedScheduling implements PdScheduling {
     public final Scheduling scheduling =
             new Scheduling(new Cluster(ids::incrementAndGet, new SplittableRandom(1)));
 
-    /** How many changes wrote something. */
+    /** The number of changes that had at least one write. */
     public int written;
 
     /** Total size of the values that were written. */
     public long writtenBytes;
 
-    /** Told what became of each report. */
+    /** Receives the result of each region heartbeat. */
     public Consumer<RegionChange> listener = change -> {};
 
     public ScriptedScheduling(RecordReader... readers) {
         this.readers = List.of(readers);
     }
 
-    /** Puts a record there as if it had been stored before. */
+    /** Adds a record without validating it, as if it had been stored earlier. */
     public ScriptedScheduling with(String path, Bytes value) {
         store(new Change.Writes().put(path, value).answer(true));
         return this;

@@ -39,7 +39,8 @@ import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierRequest;
 import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierResponse;
 
 /**
- * Safe points and barriers of garbage collection. Refusals stand in the header, of one type.
+ * The RPCs for GC safe points and barriers. Errors are returned in the response header with the
+ * type UNKNOWN.
  *
  * <p>Thread: any; never blocks.
  */
@@ -72,7 +73,7 @@ public final class GcCalls implements PdCalls {
                         form.of(this::deleteGlobalBarrier));
     }
 
-    /** A request without a scope means what all keyspaces share. */
+    /** Returns the keyspace id of a request. A request without a scope selects unified GC. */
     private static long keyspace(boolean given, KeyspaceScope scope) {
         return given ? Integer.toUnsignedLong(scope.getKeyspaceId()) : GcScope.NO_KEYSPACE;
     }
@@ -183,7 +184,9 @@ public final class GcCalls implements PdCalls {
                                         .build());
     }
 
-    /** A new barrier has all of its time left, however long storing it took. */
+    /**
+     * Returns the TTL to report for a new barrier: the requested TTL, however long the write took.
+     */
     private static long whole(Barrier barrier, long asked) {
         return barrier.expirySeconds() == Barrier.NEVER ? Barrier.NEVER : asked;
     }

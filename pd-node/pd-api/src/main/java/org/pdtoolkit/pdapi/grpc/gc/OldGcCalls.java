@@ -36,8 +36,8 @@ import org.pdtoolkit.wire.pdpb.WatchGCSafePointV2Request;
 import org.pdtoolkit.wire.pdpb.WatchGCSafePointV2Response;
 
 /**
- * Garbage collection as older clients ask for it, most of those in use among them. Refusals are
- * gRPC statuses: these clients do not look for them in the header.
+ * The legacy GC RPCs, which most deployed clients still use. Errors are gRPC statuses, because
+ * these clients do not check the response header.
  *
  * <p>Thread: any; never blocks.
  */
@@ -49,7 +49,7 @@ public final class OldGcCalls implements PdCalls {
     private final PdTimestamps timestamps;
 
     /**
-     * @param timestamps their clock is the one that lifetimes in answers are counted by
+     * @param timestamps the clock for the TTLs in responses
      */
     public OldGcCalls(SafePoints safePoints, PdTimestamps timestamps) {
         this.safePoints = safePoints;
@@ -121,7 +121,8 @@ public final class OldGcCalls implements PdCalls {
     }
 
     /**
-     * How long something that never expires lives from now on: the end of time less the present.
+     * Returns the TTL of a safe point that never expires: {@link Barrier#NEVER} minus the current
+     * time.
      */
     private CompletionStage<Long> neverFromNow() {
         return timestamps

@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.keyspacepb.WatchKeyspacesRequest;
 import org.pdtoolkit.wire.keyspacepb.WatchKeyspacesResponse;
 
 /**
- * {@code keyspacepb.Keyspace}: who asks for one by name or id, and who follows them all.
+ * Implements {@code keyspacepb.Keyspace}: looks up, lists, watches and updates keyspaces.
  *
  * <p>Thread: any; never blocks.
  */
@@ -47,7 +47,7 @@ public final class KeyspaceCalls implements PdCalls {
     private final PdKv keys;
 
     /**
-     * @param keys says where keyspaces are stored
+     * @param keys builds the keys of the keyspace records
      */
     public KeyspaceCalls(PdChecks checks, Keyspaces keyspaces, ReplicatedKv kv, PdKv keys) {
         this.checks = checks;
@@ -74,7 +74,7 @@ public final class KeyspaceCalls implements PdCalls {
                 .build();
     }
 
-    /** A keyspace that still shares regions with others does not exist for who asks by name. */
+    /** Looks up a keyspace by name. It is not found until regions are split at its boundaries. */
     private LoadKeyspaceResponse named(LoadKeyspaceRequest request) {
         return found(keyspaces.directory().named(request.getName()).filter(keyspaces::split));
     }
@@ -106,7 +106,7 @@ public final class KeyspaceCalls implements PdCalls {
                                         .build());
     }
 
-    /** First all that there are, then those that change. That one is deleted, is not told. */
+    /** Sends all existing keyspaces, then each keyspace that changes. Deletions are not sent. */
     private void watch(
             WatchKeyspacesRequest request, StreamObserver<WatchKeyspacesResponse> client) {
         Optional<Status> refusal = checks.refusal(request.getHeader());

@@ -9,7 +9,11 @@ import org.pdtoolkit.wire.pdpb.IsSnapshotRecoveringRequest;
 import org.pdtoolkit.wire.pdpb.IsSnapshotRecoveringResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** What a store asks before it starts. Thread: any; never blocks. */
+/**
+ * Implements {@code IsSnapshotRecovering}, which a store calls at startup.
+ *
+ * <p>Thread: any; never blocks.
+ */
 public final class MarkerCalls implements PdCalls {
     private final Markers markers;
 

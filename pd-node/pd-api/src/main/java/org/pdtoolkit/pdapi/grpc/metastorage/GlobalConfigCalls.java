@@ -48,17 +48,18 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigRequest;
 import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
 
 /**
- * Settings that TiDB, TiKV and TiFlash share. Every member serves them, subject to etcd's
- * authentication and quota.
+ * The global config RPCs, for settings that TiDB, TiKV and TiFlash share. Every member serves them,
+ * subject to etcd's authentication and quota.
  *
- * <p>Source: {@code StoreGlobalConfig} and its neighbours in PD's {@code server/grpc_service.go}.
+ * <p>Source: {@code StoreGlobalConfig} and the related handlers in PD's {@code
+ * server/grpc_service.go}.
  *
  * <p>Thread: any; never blocks.
  */
 public final class GlobalConfigCalls implements PdCalls {
     private static final String ROOT = "/global/config/";
 
-    /** May be read here too, as a whole. */
+    /** The only path outside {@link #ROOT} that clients may load. */
     private static final String CONTROLLER = "resource_group/controller";
 
     private static final int NAMES_MAX = 4_096;
@@ -83,7 +84,10 @@ public final class GlobalConfigCalls implements PdCalls {
                 guard.authenticated(ServerCalls.asyncServerStreamingCall(this::watch)));
     }
 
-    /** A call without the checks of {@link Access}: it works before there is a cluster id. */
+    /**
+     * Creates a handler without the checks of {@link Access}, so it works before the cluster id is
+     * known.
+     */
     private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, CompletionStage<A>> call) {
         return ServerCalls.asyncUnaryCall(
                 (request, client) ->
@@ -179,7 +183,10 @@ public final class GlobalConfigCalls implements PdCalls {
                                                 .toList()));
     }
 
-    /** A name may be repeated, so the quota does not bound the size of this response. */
+    /**
+     * Builds the response and checks its size. A name may be repeated, so the quota does not bound
+     * it.
+     */
     private static LoadGlobalConfigResponse response(List<GlobalConfigItem> items) {
         if (items.stream().mapToLong(item -> item.getPayload().size()).sum() > NAMED_BYTES_MAX) {
             throw ErrorRows.of(KvError.ANSWER_TOO_LARGE).status().asRuntimeException();

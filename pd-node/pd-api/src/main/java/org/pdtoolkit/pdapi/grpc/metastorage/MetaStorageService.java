@@ -39,13 +39,13 @@ import org.pdtoolkit.wire.meta_storagepb.WatchRequest;
 import org.pdtoolkit.wire.meta_storagepb.WatchResponse;
 
 /**
- * {@code meta_storagepb.MetaStorage}: reads and writes of the store by way of the PD leader.
+ * Implements {@code meta_storagepb.MetaStorage}: access to the KV store through the PD leader.
  *
- * <p>Get must answer from the first day: every Go client asks for the routers of the cluster when
- * it starts and waits seconds over UNIMPLEMENTED. The store must be a {@link GuardedKv}, because
- * clients choose the keys.
+ * <p>Every Go client calls Get at startup to discover router services, and retries for seconds if
+ * the call is UNIMPLEMENTED. The store must be a {@link GuardedKv}, because clients choose the
+ * keys.
  *
- * <p>Thread: network loops; answers come from whichever thread completes the call.
+ * <p>Thread: event loops; responses are sent by the thread that completes the call.
  */
 public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBase {
     private final PdLeadership leadership;
@@ -136,7 +136,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                                                         .build()));
     }
 
-    /** Stays open when another member takes over: the store is the same everywhere. */
+    /** Opens a watch. It survives a leader change, because every member has the same data. */
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
         if (!leadership.serving()) {
@@ -230,7 +230,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         return response.build();
     }
 
-    /** How many were deleted, is not said: PD never does. */
+    /** Builds the response. Like PD's, it omits the number of deleted keys. */
     private DeleteResponse response(OpResult.Delete deleted) {
         DeleteResponse.Builder response =
                 DeleteResponse.newBuilder().setHeader(header(deleted.revision()));
@@ -245,7 +245,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                 .build();
     }
 
-    /** PD passes nothing but these two on. */
+    /** Converts a key-value pair. Like PD, it copies only the key and the value. */
     private static KeyValue pair(org.pdtoolkit.kv.KeyValue pair) {
         return KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(pair.key().asByteBuffer()))

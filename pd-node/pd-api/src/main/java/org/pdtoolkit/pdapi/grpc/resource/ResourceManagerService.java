@@ -30,10 +30,10 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
 import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 
 /**
- * {@code resource_manager.ResourceManager}: resource groups and their tokens. Every TiDB opens the
- * stream of tokens when it starts. The leader answers; errors are gRPC statuses.
+ * Implements {@code resource_manager.ResourceManager}: resource groups and their tokens. Every TiDB
+ * server opens the token stream at startup. Only the leader serves it; errors are gRPC statuses.
  *
- * <p>Thread: network loops; answers come from whichever thread completes the call.
+ * <p>Thread: event loops; responses are sent by the thread that completes the call.
  */
 public final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerImplBase {
     private static final String DONE = "Success!";
@@ -122,7 +122,9 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
                                                         .build()));
     }
 
-    /** One answer to each message, until the client ends the stream or this member's term ends. */
+    /**
+     * Sends one response per request, until the client ends the stream or this member steps down.
+     */
     @Override
     public StreamObserver<TokenBucketsRequest> acquireTokenBuckets(
             StreamObserver<TokenBucketsResponse> client) {

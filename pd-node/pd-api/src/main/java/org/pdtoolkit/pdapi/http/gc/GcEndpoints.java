@@ -25,7 +25,11 @@ import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 
-/** Who holds garbage collection back, in the words of old clients. Thread: any; never blocks. */
+/**
+ * Lists and deletes service GC safe points, the legacy view of GC barriers.
+ *
+ * <p>Thread: any; never blocks.
+ */
 public final class GcEndpoints implements HttpEndpoints {
     private static final String SERVICES = PdApi.V1 + "/gc/safepoint";
 
@@ -88,7 +92,10 @@ public final class GcEndpoints implements HttpEndpoints {
                 .exceptionally(FailureReplies::failed);
     }
 
-    /** Decodes to bytes. ISO 8859-1 maps each byte to the character of the same number. */
+    /**
+     * Decodes a path segment to bytes. ISO 8859-1 maps each byte to the character of the same
+     * number.
+     */
     private static Bytes percentDecoded(String segment) {
         String latin = URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
         return Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1));

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * Keyspaces below {@code /pd/api/v2}. Only here can they be created.
+ * The keyspace endpoints below {@code /pd/api/v2}. Keyspaces cannot be created over gRPC.
  *
  * <p>Thread: any; never blocks.
  */
@@ -95,7 +95,7 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
                     Long.toString(from),
                     Long.toString(KeyspaceDirectory.ID_MAX));
         }
-        // One more than asked for, if there is one, begins the next page.
+        // Fetch one extra keyspace; its id is the token for the next page.
         int asked = limit == 0 ? 0 : (int) Math.min(limit + 1, Integer.MAX_VALUE);
         List<KeyspaceMeta> found = keyspaces.directory().from(from, asked);
         boolean more = asked > 0 && found.size() == asked;
@@ -120,7 +120,9 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
     }
 
     /**
-     * @param parser of PD, which its refusal names
+     * Parses a query parameter, or returns 0 if it is absent.
+     *
+     * @param parser the name of the Go function that PD's error message mentions
      */
     private static long number(HttpCall call, String name, String parser) {
         List<String> values = Query.values(call, name);
@@ -129,7 +131,7 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
             return 0;
         }
         if (parser.equals("ParseInt") && text.matches("-\\d{1,18}")) {
-            // Less than none is no limit either.
+            // A negative limit means no limit.
             return 0;
         }
         if (!text.matches("\\d{1,10}")) {
@@ -153,7 +155,7 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> named(HttpCall call, List<String> variables) {
         Optional<KeyspaceMeta> keyspace = keyspaces.directory().named(variables.get(0));
         if (keyspace.isPresent() && Query.values(call, "force_refresh_group_id").contains("true")) {
-            // Groups of keyspaces exist where timestamps come from a service of their own.
+            // Keyspace groups exist only in PD's microservice mode.
             return V2Api.done(V2Api.message(500, "keyspace group manager is not initialized"));
         }
         return found(keyspace);

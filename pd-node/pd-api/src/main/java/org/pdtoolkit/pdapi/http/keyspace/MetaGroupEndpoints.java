@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.Refusal;
 
 /**
- * The outside services that keep metadata for keyspaces. Every answer lists all groups.
+ * The meta-service group endpoints. Every successful response lists all groups.
  *
  * <p>Thread: any; never blocks.
  */
@@ -86,7 +86,7 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
         if (changes.containsKey(id)) {
             throw invalid("duplicate meta-service group ID after trimming");
         }
-        // A group with such an id can still be removed.
+        // An existing group with a slash in its id can still be removed.
         if (addresses.isPresent() && id.indexOf('/') >= 0) {
             throw invalid("group ID cannot contain '/'");
         }

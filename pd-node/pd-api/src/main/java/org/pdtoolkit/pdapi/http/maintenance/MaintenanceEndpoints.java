@@ -17,8 +17,9 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
 
 /**
- * Work on the cluster that tools announce here, so that no two do theirs at the same time. Thread:
- * any; never blocks.
+ * Endpoints through which tools register maintenance tasks, so that only one runs at a time.
+ *
+ * <p>Thread: any; never blocks.
  */
 public final class MaintenanceEndpoints implements HttpEndpoints {
     private static final String ROOT = Router.V2_ROOT + "/maintenance";

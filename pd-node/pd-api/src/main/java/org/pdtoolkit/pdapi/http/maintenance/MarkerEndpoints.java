@@ -10,7 +10,11 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
 
-/** Marks that backup tools set and take away. Thread: any; never blocks. */
+/**
+ * Reads, sets and clears the markers of restore tools.
+ *
+ * <p>Thread: any; never blocks.
+ */
 public final class MarkerEndpoints implements HttpEndpoints {
     private static final String TEXT = "text/plain; charset=UTF-8";
 

@@ -21,7 +21,10 @@ import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
-/** What tools call that restore a cluster: timestamps and ids go on above those of the backup. */
+/**
+ * Endpoints with which restore tools raise the timestamp and id allocators above the values in a
+ * backup.
+ */
 public final class RestoreEndpoints implements HttpEndpoints {
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
@@ -31,7 +34,8 @@ public final class RestoreEndpoints implements HttpEndpoints {
     private final LongSupplier aheadMillis;
 
     /**
-     * @param aheadMillis how far timestamps may be lifted unless that is forced
+     * @param aheadMillis how far ahead a request may move the timestamp without {@code
+     *     force-use-larger}
      */
     public RestoreEndpoints(
             PdCluster cluster, PdRestore restore, Markers markers, LongSupplier aheadMillis) {
@@ -97,7 +101,7 @@ public final class RestoreEndpoints implements HttpEndpoints {
         return restore.liftIds(id).thenApply(done -> HttpReply.of(200, PLAIN, ""));
     }
 
-    /** At any other time this could only be a mistake. */
+    /** Returns the error for raising the id allocator outside a snapshot recovery. */
     private static CompletableFuture<HttpReply> notRestoring() {
         return CompletableFuture.completedFuture(
                 HttpReply.of(403, PLAIN, "can only recover alloc id when recovering mark marked"));

@@ -18,7 +18,11 @@ import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
-/** How the cluster commits, for people. Thread: any; never blocks. */
+/**
+ * Reports the replication mode and its status.
+ *
+ * <p>Thread: any; never blocks.
+ */
 public final class ReplicationEndpoints implements HttpEndpoints {
     private final PdCluster cluster;
     private final ReplicationMode replication;

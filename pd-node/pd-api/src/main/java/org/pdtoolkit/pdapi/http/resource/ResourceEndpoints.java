@@ -35,12 +35,13 @@ import org.pdtoolkit.wire.resource_manager.TokenBucket;
 import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
 
 /**
- * Resource groups, and how TiDB servers count against them. Refusals are plain text.
+ * Endpoints for resource groups, service limits and the controller configuration. Errors are plain
+ * text.
  *
- * <p>Source: {@code pkg/mcs/resourcemanager/metadataapi/config_service.go} of PD.
+ * <p>Source: PD's {@code pkg/mcs/resourcemanager/metadataapi/config_service.go}.
  */
 public final class ResourceEndpoints implements HttpEndpoints {
-    /** The leader answers what is below it. */
+    /** The leader serves all paths below this one. */
     private static final String CONFIG = Router.RESOURCE_ROOT + "api/v1/config";
 
     private static final String SERVICE_LIMIT = CONFIG + "/keyspace/service-limit";
@@ -60,7 +61,7 @@ public final class ResourceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        // Without more it asks for what only a service of its own has.
+        // The bare path returns the microservice's own configuration, which does not exist here.
         router.add("GET", CONFIG, (call, variables) -> V2Api.done(HttpReply.empty(500)))
                 .add("GET", CONFIG + "/controller", page((call, variables) -> controller()))
                 .add("POST", CONFIG + "/controller", page(this::setController))
@@ -111,7 +112,7 @@ public final class ResourceEndpoints implements HttpEndpoints {
                                         GoJson.indentedWide(json -> GoJson.value(json, settings))));
     }
 
-    /** These pages name an empty body otherwise than the rest. */
+    /** Parses the body. Unlike other endpoints, these report an empty body as "EOF". */
     private static Map<String, Object> body(HttpCall call) {
         if (call.body().length == 0) {
             throw new BadBody("EOF", 0);
@@ -154,7 +155,10 @@ public final class ResourceEndpoints implements HttpEndpoints {
         return groups.limitService(id, number.doubleValue()).thenApply(done -> text(200, DONE));
     }
 
-    /** Without a keyspace, the groups are those of all clients that name none. */
+    /**
+     * Returns the id for the {@code keyspace_name} parameter, or {@link GroupId#NO_KEYSPACE} if
+     * absent.
+     */
     private long keyspace(HttpCall call) {
         return keyspace(Query.first(call, "keyspace_name"));
     }
@@ -192,7 +196,7 @@ public final class ResourceEndpoints implements HttpEndpoints {
         return V2Api.done(V2Api.json(json -> write(json, group)));
     }
 
-    /** Names and numbers as in the protocol. */
+    /** Parses the body, which uses the protobuf field names and enum numbers. */
     private static ResourceGroup group(HttpCall call) {
         ResourceGroup.Builder group = ResourceGroup.newBuilder();
         ProtoJson.read(call, group);
