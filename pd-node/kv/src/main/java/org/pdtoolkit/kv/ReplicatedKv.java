@@ -1,5 +1,6 @@
 package org.pdtoolkit.kv;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,6 +12,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ReplicatedKv {
     CompletableFuture<OpResult.Range> range(Op.Range range);
+
+    /** Reads several ranges at one revision, in a read-only transaction. */
+    default CompletableFuture<OpResult.Txn> ranges(List<Op.Range> ranges) {
+        return txn(Op.Txn.when(List.of(), List.<Op>copyOf(ranges)));
+    }
 
     CompletableFuture<OpResult.Put> put(Op.Put put);
 

@@ -21,7 +21,8 @@ public interface PdKv {
 
     /**
      * Executes {@code txn} only if this member is still PD leader when it is applied, so a delayed
-     * write of a former leader has no effect. Fails with NOT_LEADER, NOT_LEADER_ANYMORE or STORE.
+     * write of a former leader has no effect. Subject to the quota. Fails with NOT_LEADER,
+     * NOT_LEADER_ANYMORE or STORE.
      */
     CompletableFuture<OpResult.Txn> write(Op.Txn txn);
 }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.placement;
 
+import org.pdtoolkit.kv.KvException;
+
 /** Thrown when the placement layer rejects or fails a request; see {@link PlacementError}. */
 public final class PlacementException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -18,5 +20,12 @@ public final class PlacementException extends RuntimeException {
 
     public PlacementError error() {
         return error;
+    }
+
+    /** Converts a failure of the KV store to a STORE error with the same message. */
+    public static PlacementException ofStore(Throwable failure) {
+        Throwable cause = KvException.unwrapped(failure);
+        return new PlacementException(
+                PlacementError.STORE, String.valueOf(cause.getMessage()), cause);
     }
 }

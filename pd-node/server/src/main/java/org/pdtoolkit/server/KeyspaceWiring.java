@@ -14,13 +14,13 @@ final class KeyspaceWiring implements Wiring {
 
     private final NodeContext node;
     private final PlacementWiring placement;
-    private final ClusterWiring cluster;
+
     private final Keyspaces keyspaces;
 
     KeyspaceWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.placement = placement;
-        this.cluster = cluster;
+
         keyspaces =
                 new Keyspaces(
                         cluster.scheduling(),
@@ -39,6 +39,6 @@ final class KeyspaceWiring implements Wiring {
     public List<HttpEndpoints> endpoints() {
         return List.of(
                 new KeyspaceEndpoints(placement.cluster(), keyspaces),
-                new MetaGroupEndpoints(placement.cluster(), cluster.scheduling()));
+                new MetaGroupEndpoints(placement.cluster(), keyspaces));
     }
 }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import java.util.List;
+import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.Markers;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -44,9 +45,7 @@ final class MaintenanceWiring implements Wiring {
                         new MaintenanceTasks(placement.kv(), SystemClock.INSTANCE::wallMillis)),
                 new RestoreEndpoints(
                         placement.cluster(),
-                        placement.driver(),
-                        markers,
-                        this::maxResetTsGapMillis),
+                        new AllocatorReset(placement.driver(), markers, this::maxResetTsGapMillis)),
                 new MarkerEndpoints(markers),
                 new ServiceEndpoints(placement.cluster()),
                 new AbsentEndpoints());

@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 import org.pdtoolkit.wire.JsonTree;
@@ -45,39 +45,31 @@ final class GcRecords {
 
     /** Returns the key of the counter that every change of the GC state increments. */
     Bytes revision() {
-        return kv.key("gc/gc_state_revision");
+        return kv.key(KeyPath.GC_REVISION);
     }
 
     Bytes txnSafePoint(GcScope scope) {
-        return Bytes.utf8(ofTidb(scope) + "/tidb/store/gcworker/saved_safe_point");
+        return scope.shared() ? KeyPath.TXN_SAFE_POINT : KeyPath.txnSafePoint(scope.keyspaceId());
     }
 
     Bytes gcSafePoint(GcScope scope) {
         return scope.shared()
-                ? kv.key("gc/safe_point")
-                : kv.key("keyspaces/gc_safe_point/" + padded(scope));
+                ? kv.key(KeyPath.GC_SAFE_POINT)
+                : kv.key(KeyPath.gcSafePointPath(scope.keyspaceId()));
     }
 
     private Bytes barriers(GcScope scope) {
         return scope.shared()
-                ? kv.key("gc/safe_point/service/")
-                : kv.key("keyspaces/service_safe_point/" + padded(scope) + '/');
+                ? kv.key(KeyPath.GC_BARRIERS)
+                : kv.key(KeyPath.gcBarriersPath(scope.keyspaceId()));
     }
 
     private Bytes globalBarriers() {
-        return kv.key("gc/global_gc_barriers/");
+        return kv.key(KeyPath.GLOBAL_GC_BARRIERS);
     }
 
     private static Bytes sessions(GcScope scope) {
-        return Bytes.utf8(ofTidb(scope) + "/tidb/server/minstartts/");
-    }
-
-    private static String ofTidb(GcScope scope) {
-        return scope.shared() ? "" : "/keyspaces/tidb/" + scope.keyspaceId();
-    }
-
-    private static String padded(GcScope scope) {
-        return String.format(Locale.ROOT, "%08d", scope.keyspaceId());
+        return scope.shared() ? KeyPath.MIN_START_TS : KeyPath.minStartTs(scope.keyspaceId());
     }
 
     /** Reads only the txn safe point. */

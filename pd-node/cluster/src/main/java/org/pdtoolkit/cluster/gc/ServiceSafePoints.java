@@ -1,5 +1,7 @@
 package org.pdtoolkit.cluster.gc;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
@@ -32,8 +34,37 @@ public final class ServiceSafePoints {
      */
     public record Smallest(Bytes service, long ts) {}
 
+    /**
+     * The service safe points of the shared scope.
+     *
+     * @param services all barriers including expired ones, followed by the GC worker's safe point
+     * @param minTs the smallest timestamp of the unexpired services
+     */
+    public record Listing(List<Barrier> services, long minTs, long gcSafePoint) {}
+
     public ServiceSafePoints(SafePoints safePoints) {
         this.safePoints = safePoints;
+    }
+
+    /** Returns the service safe points of the shared scope. */
+    public CompletableFuture<Listing> list() {
+        return safePoints
+                .state(GcScope.NO_KEYSPACE, true)
+                .thenApply(scoped -> listing(scoped.state()));
+    }
+
+    private Listing listing(GcState state) {
+        List<Barrier> services = new ArrayList<>(state.barriers().values());
+        services.removeIf(barrier -> barrier.id().equals(GcRules.COLLECTOR));
+        services.add(new Barrier(GcRules.COLLECTOR, state.txnSafePoint(), Barrier.NEVER));
+        long now = safePoints.nowMillis();
+        long minTs = state.txnSafePoint();
+        for (Barrier service : services) {
+            if (!service.expired(now) && Long.compareUnsigned(service.ts(), minTs) < 0) {
+                minTs = service.ts();
+            }
+        }
+        return new Listing(services, minTs, state.gcSafePoint());
     }
 
     /**

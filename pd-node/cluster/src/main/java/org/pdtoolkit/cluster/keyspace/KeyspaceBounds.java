@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReads;
@@ -42,6 +43,7 @@ final class KeyspaceBounds {
     /** The padding marker for a group in which four of the eight bytes are data. */
     private static final byte FOUR_OF_EIGHT = (byte) 0xfb;
 
+    /** Prefix of the ids of the keyspaces' region label rules. */
     private static final String RULE = "keyspaces/";
 
     private KeyspaceBounds() {}
@@ -80,7 +82,7 @@ final class KeyspaceBounds {
 
     /** Returns the path of the region label rule that causes splits at the keyspace boundaries. */
     static String rulePath(long id) {
-        return "region_label/" + RULE + id;
+        return KeyPath.REGION_LABELS + RULE + id;
     }
 
     static Bytes rule(long id, Kind kind) {

@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.Refusal;
@@ -19,9 +20,6 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 public final class KeyspaceDirectory {
     /** The largest keyspace id. Keys hold the id in three bytes. */
     public static final long ID_MAX = 0xffffff;
-
-    /** Where keyspacepb.KeyspaceMeta stands by id, below PD's own keys. */
-    public static final String METAS = "keyspaces/meta/";
 
     /**
      * Keyspace config key that selects the range at which regions are split: {@code txn} or {@code
@@ -57,7 +55,7 @@ public final class KeyspaceDirectory {
      */
     public Optional<KeyspaceMeta> get(long id) {
         Records now = records.get();
-        return parsed(now, KeyspaceRecords.meta(id), KeyspaceRecords::parseMeta)
+        return parsed(now, KeyPath.keyspaceMetaPath(id), KeyspaceRecords::parseMeta)
                 .map(keyspace -> MetaServiceGroups.shown(now, List.of(keyspace)).get(0));
     }
 
@@ -69,7 +67,7 @@ public final class KeyspaceDirectory {
     public Optional<KeyspaceMeta> named(String name) {
         return parsed(
                         records.get(),
-                        KeyspaceRecords.IDS + name,
+                        KeyPath.KEYSPACE_IDS + name,
                         (path, id) -> KeyspaceRecords.parseId(id))
                 .flatMap(this::get)
                 .filter(keyspace -> keyspace.getName().equals(name));
@@ -89,9 +87,9 @@ public final class KeyspaceDirectory {
      * parsed.
      */
     public List<Long> unreadableIds() {
-        return records.get().under(METAS).entrySet().stream()
+        return records.get().under(KeyPath.KEYSPACE_METAS).entrySet().stream()
                 .filter(record -> readable(record.getKey(), record.getValue()).isEmpty())
-                .map(record -> record.getKey().substring(METAS.length()))
+                .map(record -> record.getKey().substring(KeyPath.KEYSPACE_METAS.length()))
                 .filter(id -> id.matches("\\d{8}"))
                 .map(Long::valueOf)
                 .toList();
@@ -117,10 +115,17 @@ public final class KeyspaceDirectory {
      * @throws Refusal if {@code from} exceeds {@link #ID_MAX}
      */
     public List<KeyspaceMeta> from(long from, int limit) {
+        if (from > ID_MAX) {
+            throw new Refusal(DataErrors.KEYSPACE_SCAN, Long.toString(from), Long.toString(ID_MAX));
+        }
         Records now = records.get();
         return MetaServiceGroups.shown(
                 now,
-                now.under(METAS).tailMap(KeyspaceRecords.meta(from)).entrySet().stream()
+                now
+                        .under(KeyPath.KEYSPACE_METAS)
+                        .tailMap(KeyPath.keyspaceMetaPath(from))
+                        .entrySet()
+                        .stream()
                         .flatMap(record -> readable(record.getKey(), record.getValue()).stream())
                         .limit(limit == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(limit))
                         .toList());

@@ -11,6 +11,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
@@ -20,13 +21,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * do not affect scheduling.
  */
 public final class KeyspaceRecords implements RecordReader {
-    /** Prefix of ids, in decimal, by name. */
-    static final String IDS = "keyspaces/id/";
 
-    /** u64: the last id that was given out. */
-    static final String LAST_ID = "keyspaces/alloc_id";
-
-    private static final int ID_DIGITS = 8;
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final LongSupplier wallMillis;
@@ -40,9 +35,9 @@ public final class KeyspaceRecords implements RecordReader {
 
     /** Returns the next unused keyspace id, skipping ids that clients have chosen. */
     static long nextId(Records records) {
-        Bytes last = records.get(LAST_ID);
+        Bytes last = records.get(KeyPath.KEYSPACE_ALLOC_ID);
         long id = last == null || !isId(last) ? 1 : last.toLong() + 1;
-        while (records.get(meta(id)) != null) {
+        while (records.get(KeyPath.keyspaceMetaPath(id)) != null) {
             id++;
         }
         return id;
@@ -65,7 +60,7 @@ public final class KeyspaceRecords implements RecordReader {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("not a KeyspaceMeta message: " + e.getMessage(), e);
         }
-        if (!path.equals(meta(Integer.toUnsignedLong(keyspace.getId())))
+        if (!path.equals(KeyPath.keyspaceMetaPath(Integer.toUnsignedLong(keyspace.getId())))
                 || keyspace.getName().isEmpty()
                 || keyspace.getState() == KeyspaceState.UNRECOGNIZED) {
             throw new IllegalArgumentException(
@@ -83,20 +78,13 @@ public final class KeyspaceRecords implements RecordReader {
         return Integer.toUnsignedLong(Integer.parseUnsignedInt(value.toUtf8()));
     }
 
-    static String meta(long id) {
-        String digits = Long.toString(id);
-        return KeyspaceDirectory.METAS
-                + "0".repeat(Math.max(0, ID_DIGITS - digits.length()))
-                + digits;
-    }
-
     /** Returns all records of one keyspace by path, including its region label rule. */
     private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
         long id = keyspace.getId();
         return Map.of(
-                meta(id),
+                KeyPath.keyspaceMetaPath(id),
                 Bytes.wrap(keyspace.toByteArray()),
-                IDS + keyspace.getName(),
+                KeyPath.KEYSPACE_IDS + keyspace.getName(),
                 Bytes.utf8(Long.toString(id)),
                 KeyspaceBounds.rulePath(id),
                 KeyspaceBounds.rule(id, kind));
@@ -115,7 +103,7 @@ public final class KeyspaceRecords implements RecordReader {
     public Map<String, Bytes> missing(Records records) {
         KeyspaceSettings settings = KeyspaceSettings.of(records);
         Map<String, Bytes> missing = new HashMap<>();
-        if (records.get(meta(KeyspaceRules.DEFAULT_ID)) == null) {
+        if (records.get(KeyPath.keyspaceMetaPath(KeyspaceRules.DEFAULT_ID)) == null) {
             Map<String, String> config =
                     Map.of(KeyspaceDirectory.BOUND_TYPE, settings.kind().text());
             missing.putAll(
@@ -127,9 +115,10 @@ public final class KeyspaceRecords implements RecordReader {
         for (String name : settings.preAlloc()) {
             long id = nextId(now);
             if (KeyspaceRules.isLegalName(name)
-                    && now.get(IDS + name) == null
+                    && now.get(KeyPath.KEYSPACE_IDS + name) == null
                     && id <= KeyspaceDirectory.ID_MAX) {
-                Change.Writes writes = new Change.Writes().put(LAST_ID, Bytes.ofLong(id));
+                Change.Writes writes =
+                        new Change.Writes().put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(id));
                 create(enabled(id, name, Map.of()), now, writes);
                 Map<String, Optional<Bytes>> written = writes.answer(name).writes();
                 written.forEach((path, value) -> missing.put(path, value.orElseThrow()));
@@ -150,16 +139,20 @@ public final class KeyspaceRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(KeyspaceDirectory.METAS, IDS, LAST_ID, MetaServiceGroups.STATUSES);
+        return List.of(
+                KeyPath.KEYSPACE_METAS,
+                KeyPath.KEYSPACE_IDS,
+                KeyPath.KEYSPACE_ALLOC_ID,
+                KeyPath.META_SERVICE_GROUPS);
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (path.startsWith(KeyspaceDirectory.METAS)) {
+        if (path.startsWith(KeyPath.KEYSPACE_METAS)) {
             parseMeta(path, value);
-        } else if (path.startsWith(IDS)) {
+        } else if (path.startsWith(KeyPath.KEYSPACE_IDS)) {
             parseId(value);
-        } else if (path.startsWith(MetaServiceGroups.STATUSES)) {
+        } else if (path.startsWith(KeyPath.META_SERVICE_GROUPS)) {
             MetaServiceGroups.parseStatus(value);
         } else if (!isId(value)) {
             throw new IllegalArgumentException("not an 8-byte keyspace id");

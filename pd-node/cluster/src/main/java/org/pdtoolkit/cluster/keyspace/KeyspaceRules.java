@@ -57,6 +57,17 @@ final class KeyspaceRules {
         }
     }
 
+    /** Rejects changes of config keys that are fixed when a keyspace is created. */
+    static void checkMutable(Map<String, Optional<String>> changes) {
+        if (Optional.of(KeyspaceDirectory.KEYSPACE_LEVEL_GC)
+                .equals(changes.get(KeyspaceDirectory.GC_MODE))) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
+        }
+        if (changes.containsKey(KeyspaceDirectory.BOUND_TYPE)) {
+            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
+        }
+    }
+
     static KeyspaceMeta created(
             long id,
             String name,

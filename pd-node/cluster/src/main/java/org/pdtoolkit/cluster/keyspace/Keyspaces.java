@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.keyspace;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,6 +18,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
@@ -87,15 +89,15 @@ public final class Keyspaces {
     private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
         Records records = cluster.records();
         long id = wanted.orElseGet(() -> KeyspaceRecords.nextId(records));
-        String path = KeyspaceRecords.meta(id);
+        String path = KeyPath.keyspaceMetaPath(id);
         Optional<Bytes> record = Optional.ofNullable(records.get(path));
         Optional<KeyspaceMeta> existing =
                 record.flatMap(value -> KeyspaceDirectory.readable(path, value));
         Bytes index = Bytes.utf8(Long.toString(id));
-        boolean indexed = index.equals(records.get(KeyspaceRecords.IDS + name));
+        boolean indexed = index.equals(records.get(KeyPath.KEYSPACE_IDS + name));
         Change.Writes writes = new Change.Writes();
         if (!indexed && existing.filter(found -> found.getName().equals(name)).isPresent()) {
-            return writes.put(KeyspaceRecords.IDS + name, index)
+            return writes.put(KeyPath.KEYSPACE_IDS + name, index)
                     .answer(new Created(existing.get(), false));
         }
         if (existing.isPresent() || (!indexed && directory.named(name).isPresent())) {
@@ -103,7 +105,7 @@ public final class Keyspaces {
         }
         KeyspaceRules.checkId(id);
         if (wanted.isEmpty()) {
-            writes.put(KeyspaceRecords.LAST_ID, Bytes.ofLong(id));
+            writes.put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(id));
         }
         // A repaired keyspace has data, so a split timeout must not remove it.
         boolean waits = !indexed && record.isEmpty() && KeyspaceSettings.of(records).waits();
@@ -171,8 +173,8 @@ public final class Keyspaces {
                     }
                     Change.Writes writes = new Change.Writes();
                     MetaServiceGroups.of(cluster.records()).moved(now, null, writes);
-                    return writes.delete(KeyspaceRecords.meta(id))
-                            .delete(KeyspaceRecords.IDS + keyspace.getName())
+                    return writes.delete(KeyPath.keyspaceMetaPath(id))
+                            .delete(KeyPath.KEYSPACE_IDS + keyspace.getName())
                             .delete(KeyspaceBounds.rulePath(id))
                             .<KeyspaceMeta>then(
                                     written -> {
@@ -213,6 +215,7 @@ public final class Keyspaces {
             String name,
             Map<String, Optional<String>> changes,
             Map<String, Optional<String>> expected) {
+        KeyspaceRules.checkMutable(changes);
         return changed(
                 () -> directory.named(name),
                 found -> KeyspaceRules.configured(found, changes, expected));
@@ -238,7 +241,7 @@ public final class Keyspaces {
                     MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
                     groups.moved(before, after, writes);
                     return writes.put(
-                                    KeyspaceRecords.meta(after.getId()),
+                                    KeyPath.keyspaceMetaPath(after.getId()),
                                     Bytes.wrap(after.toByteArray()))
                             .answer(groups.shown(after));
                 });
@@ -254,5 +257,30 @@ public final class Keyspaces {
                         kind == null
                                 ? KeyspaceSettings.of(cluster.records()).kind()
                                 : KeyspaceBounds.Kind.named(kind)));
+    }
+
+    /** Returns all meta-service groups, sorted by id. */
+    public List<MetaServiceGroups.Group> metaServiceGroups() {
+        return MetaServiceGroups.of(cluster.records()).all();
+    }
+
+    /**
+     * Adds, updates or removes meta-service groups atomically.
+     *
+     * @param changes the addresses by group id; an empty value removes the group
+     */
+    public CompletableFuture<Void> updateMetaServiceGroups(Map<String, Optional<String>> changes) {
+        return cluster.change(
+                state -> MetaServiceGroups.of(cluster.records()).change(changes).answer(null));
+    }
+
+    /** Updates the status of a meta-service group. A null argument keeps the current value. */
+    public CompletableFuture<Void> updateMetaServiceGroupStatus(
+            String id, Integer keyspaceCount, Boolean enabled) {
+        return cluster.change(
+                state ->
+                        MetaServiceGroups.of(cluster.records())
+                                .status(id, keyspaceCount, enabled)
+                                .answer(null));
     }
 }

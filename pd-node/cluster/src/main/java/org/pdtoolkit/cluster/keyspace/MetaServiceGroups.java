@@ -13,6 +13,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.Refusal;
@@ -26,8 +27,6 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
  * <p>Source: PD's {@code pkg/keyspace/meta_service_group.go}.
  */
 public final class MetaServiceGroups {
-    /** Prefix of what is counted and switched of each group, JSON, by id and {@code /status}. */
-    static final String STATUSES = "meta_service_groups/";
 
     /** Keyspace config key for the id of the keyspace's group. */
     static final String GROUP = "meta_service_group_id";
@@ -66,12 +65,12 @@ public final class MetaServiceGroups {
                 .forEach((id, addresses) -> groups.put(id, group(id, addresses)));
     }
 
-    public static MetaServiceGroups of(Records records) {
+    static MetaServiceGroups of(Records records) {
         return new MetaServiceGroups(records);
     }
 
     private Group group(String id, Object addresses) {
-        Map<?, ?> status = status(records.get(path(id)));
+        Map<?, ?> status = status(records.get(KeyPath.metaServiceGroupPath(id)));
         return new Group(
                 id,
                 String.valueOf(addresses),
@@ -95,12 +94,8 @@ public final class MetaServiceGroups {
         throw new IllegalArgumentException("not a JSON object");
     }
 
-    private static String path(String id) {
-        return STATUSES + id + "/status";
-    }
-
     /** Returns all groups, sorted by id. */
-    public List<Group> all() {
+    List<Group> all() {
         return List.copyOf(groups.values());
     }
 
@@ -109,7 +104,7 @@ public final class MetaServiceGroups {
      *
      * @param changes the addresses by group id; an empty value removes the group
      */
-    public Change.Writes change(Map<String, Optional<String>> changes) {
+    Change.Writes change(Map<String, Optional<String>> changes) {
         Change.Writes writes = new Change.Writes();
         Map<String, String> left = new TreeMap<>();
         groups.values().forEach(group -> left.put(group.id(), group.addresses()));
@@ -120,11 +115,11 @@ public final class MetaServiceGroups {
                     } else {
                         requireUnused(id);
                         left.remove(id);
-                        writes.delete(path(id));
+                        writes.delete(KeyPath.metaServiceGroupPath(id));
                     }
                 });
         return writes.put(
-                Records.CONFIG,
+                KeyPath.CONFIG,
                 ConfigDocument.of(records).with(META_SERVICE_GROUPS, left).encode());
     }
 
@@ -140,7 +135,7 @@ public final class MetaServiceGroups {
     }
 
     /** Returns the writes that update a group's status. A null argument keeps the current value. */
-    public Change.Writes status(String id, Integer keyspaces, Boolean enabled) {
+    Change.Writes status(String id, Integer keyspaces, Boolean enabled) {
         if (keyspaces != null && keyspaces < 0) {
             throw new Refusal(GroupErrors.META_COUNT);
         }
@@ -151,7 +146,7 @@ public final class MetaServiceGroups {
                         group.addresses(),
                         keyspaces == null ? group.keyspaces() : keyspaces,
                         enabled == null ? group.enabled() : enabled);
-        return new Change.Writes().put(path(id), changed.status());
+        return new Change.Writes().put(KeyPath.metaServiceGroupPath(id), changed.status());
     }
 
     private Group known(String id) {
@@ -172,7 +167,9 @@ public final class MetaServiceGroups {
         if (emptiest == null) {
             return created;
         }
-        writes.put(path(emptiest.id()), emptiest.with(emptiest.keyspaces() + 1).status());
+        writes.put(
+                KeyPath.metaServiceGroupPath(emptiest.id()),
+                emptiest.with(emptiest.keyspaces() + 1).status());
         return created.toBuilder().putConfig(GROUP, emptiest.id()).build();
     }
 
@@ -190,11 +187,12 @@ public final class MetaServiceGroups {
             if (!next.enabled()) {
                 throw new Refusal(GroupErrors.META_DISABLED);
             }
-            writes.put(path(to), next.with(next.keyspaces() + 1).status());
+            writes.put(KeyPath.metaServiceGroupPath(to), next.with(next.keyspaces() + 1).status());
         }
         Group last = from == null ? null : groups.get(from);
         if (last != null) {
-            writes.put(path(from), last.with(last.keyspaces() - 1).status());
+            writes.put(
+                    KeyPath.metaServiceGroupPath(from), last.with(last.keyspaces() - 1).status());
         }
     }
 

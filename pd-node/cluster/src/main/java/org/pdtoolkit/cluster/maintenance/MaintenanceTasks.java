@@ -11,6 +11,7 @@ import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -19,7 +20,6 @@ import org.pdtoolkit.wire.JsonTree;
  * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
  */
 public final class MaintenanceTasks {
-    private static final String PATH = "maintenance/task";
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
@@ -60,13 +60,13 @@ public final class MaintenanceTasks {
     }
 
     private CompletableFuture<Optional<KeyValue>> stored() {
-        return kv.read(Op.Range.of(kv.key(PATH)))
+        return kv.read(Op.Range.of(kv.key(KeyPath.MAINTENANCE_TASK)))
                 .thenApply(found -> Optional.ofNullable(found.first()));
     }
 
     /** Starts a task and returns empty. If a task is already running, returns that task instead. */
     public CompletableFuture<Optional<Task>> start(String type, String id, String description) {
-        Bytes key = kv.key(PATH);
+        Bytes key = kv.key(KeyPath.MAINTENANCE_TASK);
         Task task = new Task(type, id, unixMillis.getAsLong() / MILLIS_PER_SECOND, description);
         return kv.write(
                         Op.Txn.when(

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * Cluster-wide flags that restore tools set while they run.
@@ -12,11 +13,20 @@ import org.pdtoolkit.placement.PdKv;
  * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
  */
 public final class Markers {
-    /** Stores are being restored from disk snapshots, and must start in recovery mode. */
-    public static final String SNAPSHOT_RECOVERING = "snapshot-recovering";
+    /** The available markers. */
+    public enum Marker {
+        /** Stores are being restored from disk snapshots, and must start in recovery mode. */
+        SNAPSHOT_RECOVERING(KeyPath.SNAPSHOT_RECOVERING),
 
-    /** A point-in-time restore is running. */
-    public static final String PITR_RESTORE_MODE = "pitr-restore-mode";
+        /** A point-in-time restore is running. */
+        PITR_RESTORE_MODE(KeyPath.PITR_RESTORE_MODE);
+
+        private final String path;
+
+        Marker(String path) {
+            this.path = path;
+        }
+    }
 
     private static final Bytes SET = Bytes.utf8("on");
 
@@ -26,21 +36,21 @@ public final class Markers {
         this.kv = kv;
     }
 
-    private Bytes key(String name) {
-        return kv.key("cluster/markers/" + name);
+    private Bytes key(Marker marker) {
+        return kv.key(marker.path);
     }
 
     /** Returns whether the marker is set. Works on any member. */
-    public CompletableFuture<Boolean> marked(String name) {
-        return kv.read(Op.Range.of(key(name))).thenApply(found -> found.first() != null);
+    public CompletableFuture<Boolean> marked(Marker marker) {
+        return kv.read(Op.Range.of(key(marker))).thenApply(found -> found.first() != null);
     }
 
-    public CompletableFuture<Void> mark(String name) {
-        return write(Op.Put.of(key(name), SET));
+    public CompletableFuture<Void> mark(Marker marker) {
+        return write(Op.Put.of(key(marker), SET));
     }
 
-    public CompletableFuture<Void> unmark(String name) {
-        return write(Op.Delete.of(key(name)));
+    public CompletableFuture<Void> unmark(Marker marker) {
+        return write(Op.Delete.of(key(marker)));
     }
 
     private CompletableFuture<Void> write(Op op) {

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.metapb.Cluster;
 
@@ -15,21 +16,21 @@ import org.pdtoolkit.wire.metapb.Cluster;
  */
 public final class KeptRecords implements RecordReader {
     /** Path of the min resolved TS. */
-    public static final String MIN_RESOLVED = "raft/min_resolved_ts";
+    public static final String MIN_RESOLVED = KeyPath.MIN_RESOLVED_TS;
 
     /** Path of the external timestamp. */
-    public static final String EXTERNAL = "raft/external_timestamp";
+    public static final String EXTERNAL = KeyPath.EXTERNAL_TIMESTAMP;
 
     public static final int HEX = 16;
 
     @Override
     public List<String> paths() {
-        return List.of(Records.CLUSTER, MIN_RESOLVED, EXTERNAL);
+        return List.of(KeyPath.CLUSTER, MIN_RESOLVED, EXTERNAL);
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (!path.equals(Records.CLUSTER)) {
+        if (!path.equals(KeyPath.CLUSTER)) {
             timestamp(value);
             return;
         }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
 import org.pdtoolkit.wire.JsonTree;
@@ -20,7 +21,6 @@ import org.pdtoolkit.wire.JsonTree;
  * <p>Source: {@code drAutoSyncStatus} in PD's {@code pkg/replication/replication_mode.go}.
  */
 final class DrRecord {
-    static final String PATH = "replication_mode/dr-auto-sync";
 
     private static final String STORES = "available_stores";
 
@@ -28,7 +28,7 @@ final class DrRecord {
 
     /** Returns the stored status; empty if there is none or it cannot be read. */
     static Optional<DrStatus> of(Records records) {
-        Bytes json = records.get(PATH);
+        Bytes json = records.get(KeyPath.DR_STATE);
         try {
             return json == null ? Optional.empty() : Optional.of(decode(json));
         } catch (IllegalArgumentException e) {

@@ -16,6 +16,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * Copies the dr-auto-sync status to the file {@code DR_STATE} on every member. An administrator
@@ -46,8 +47,8 @@ public final class DrStateFile {
     /** Writes the file if the status has changed. Called every few seconds. */
     public void tick() {
         var unused =
-                local(Records.CONFIG)
-                        .thenCombineAsync(local(DrRecord.PATH), this::follow, writer)
+                local(KeyPath.CONFIG)
+                        .thenCombineAsync(local(KeyPath.DR_STATE), this::follow, writer)
                         .exceptionally(
                                 failure -> {
                                     LOG.debug("failed to update {}: {}", file, failure.toString());
@@ -64,7 +65,7 @@ public final class DrStateFile {
         Map<String, Bytes> records = new HashMap<>();
         KeyValue settings = config.first();
         if (settings != null) {
-            records.put(Records.CONFIG, settings.value());
+            records.put(KeyPath.CONFIG, settings.value());
         }
         KeyValue now = status.first();
         if (now != null

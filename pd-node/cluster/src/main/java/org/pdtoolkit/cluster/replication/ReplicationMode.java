@@ -13,6 +13,7 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.replication.DrAutoSync;
 import org.pdtoolkit.schedule.replication.DrOutlook;
@@ -199,7 +200,7 @@ public final class ReplicationMode {
         Optional<DrStatus> status = DrRecord.of(cluster.records());
         if (status.isEmpty()) {
             // If the stored status is unreadable, regions must first confirm that they are in sync.
-            boolean first = cluster.records().get(DrRecord.PATH) == null;
+            boolean first = cluster.records().get(KeyPath.DR_STATE) == null;
             DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
             return Optional.of(new DrAutoSync.Move(start, List.of()));
         }
@@ -268,6 +269,6 @@ public final class ReplicationMode {
         DrStatus status =
                 new DrStatus(move.to(), id, wallMillis.getAsLong(), move.availableStores());
         follow(status);
-        return new Change.Writes().put(DrRecord.PATH, DrRecord.encode(status)).answer(null);
+        return new Change.Writes().put(KeyPath.DR_STATE, DrRecord.encode(status)).answer(null);
     }
 }

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 
 /** Validates the stored replication status, and detects a switch to dr-auto-sync replication. */
@@ -27,21 +28,21 @@ public final class ReplicationRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(Records.CONFIG, DrRecord.PATH);
+        return List.of(KeyPath.CONFIG, KeyPath.DR_STATE);
     }
 
     @Override
     public void validate(String path, Bytes value) {
-        if (path.equals(DrRecord.PATH)) {
+        if (path.equals(KeyPath.DR_STATE)) {
             DrRecord.decode(value);
         }
     }
 
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
-        Bytes status = records.get(DrRecord.PATH);
+        Bytes status = records.get(KeyPath.DR_STATE);
         if (status != null) {
-            into.cluster().failures().parse(DrRecord.PATH, () -> DrRecord.decode(status));
+            into.cluster().failures().parse(KeyPath.DR_STATE, () -> DrRecord.decode(status));
         }
         boolean before = drAutoSync;
         drAutoSync = ReplicationSettings.of(records).drAutoSync();

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.resource;
 
 import java.util.Comparator;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.resource_manager.KeyspaceIDValue;
 
 /**
@@ -14,14 +15,6 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
 
     /** Name of the group for users who are not assigned to another group. It always exists. */
     public static final String DEFAULT = "default";
-
-    static final String SETTINGS = "resource_group/settings/";
-    static final String STATES = "resource_group/states/";
-    static final String KEYSPACE_SETTINGS = "resource_group/keyspace/settings/";
-    static final String KEYSPACE_STATES = "resource_group/keyspace/states/";
-
-    /** Followed by the keyspace id. */
-    static final String SERVICE_LIMITS = "resource_group/keyspace/service_limits/";
 
     private static final Comparator<GroupId> ORDER =
             Comparator.comparingLong(GroupId::keyspace).thenComparing(GroupId::name);
@@ -37,32 +30,33 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
 
     /** Returns the key of the group's resource_manager.ResourceGroup. */
     Bytes settingsKey() {
-        return key(SETTINGS, KEYSPACE_SETTINGS);
+        return key(KeyPath.RESOURCE_GROUP_SETTINGS, KeyPath.KEYSPACE_RESOURCE_GROUP_SETTINGS);
     }
 
     /** Returns the key of the group's {@link SavedState}. */
     Bytes statesKey() {
-        return key(STATES, KEYSPACE_STATES);
+        return key(KeyPath.RESOURCE_GROUP_STATES, KeyPath.KEYSPACE_RESOURCE_GROUP_STATES);
     }
 
     /** Returns the key of a keyspace's {@link ServiceLimit}. */
     static Bytes serviceLimitKey(long keyspace) {
-        return Bytes.utf8(SERVICE_LIMITS + keyspace);
+        return KeyPath.KEYSPACE_SERVICE_LIMITS.concat(Bytes.utf8(Long.toString(keyspace)));
     }
 
-    private Bytes key(String prefix, String keyspacePrefix) {
-        return Bytes.utf8(
-                keyspace == NO_KEYSPACE ? prefix + name : keyspacePrefix + keyspace + '/' + name);
+    private Bytes key(Bytes prefix, Bytes keyspacePrefix) {
+        return keyspace == NO_KEYSPACE
+                ? prefix.concat(Bytes.utf8(name))
+                : keyspacePrefix.concat(Bytes.utf8(keyspace + "/" + name));
     }
 
     /**
-     * Parses the group id from a key that starts with {@code prefix}.
+     * Parses the group id from a settings key that starts with {@code prefix}.
      *
      * @throws IllegalArgumentException if the key has no valid keyspace id
      */
-    static GroupId ofKey(String prefix, String key) {
-        String rest = key.substring(prefix.length());
-        if (prefix.equals(SETTINGS) || prefix.equals(STATES)) {
+    static GroupId ofKey(Bytes prefix, Bytes key) {
+        String rest = key.toUtf8().substring(prefix.size());
+        if (prefix.equals(KeyPath.RESOURCE_GROUP_SETTINGS)) {
             return new GroupId(NO_KEYSPACE, rest);
         }
         int slash = rest.indexOf('/');

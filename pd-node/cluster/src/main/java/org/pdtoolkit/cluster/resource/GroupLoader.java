@@ -10,18 +10,22 @@ import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.StoreSnapshot;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /** Loads resource groups and service limits, skipping the records that cannot be parsed. */
 record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
     private static final Logger LOG = LogManager.getLogger(GroupLoader.class);
 
     void loadGroups(Map<GroupId, Group> into) {
-        for (String prefix : List.of(GroupId.SETTINGS, GroupId.KEYSPACE_SETTINGS)) {
+        for (Bytes prefix :
+                List.of(
+                        KeyPath.RESOURCE_GROUP_SETTINGS,
+                        KeyPath.KEYSPACE_RESOURCE_GROUP_SETTINGS)) {
             load(
                     prefix,
                     "create the resource group again, or delete it",
                     pair -> {
-                        GroupId id = GroupId.ofKey(prefix, pair.key().toUtf8());
+                        GroupId id = GroupId.ofKey(prefix, pair.key());
                         requireKey(id.settingsKey(), pair);
                         Group group = Group.parse(id, pair.value());
                         restore(group, store.get(id.statesKey()));
@@ -49,12 +53,14 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
 
     void loadLimits(Map<Long, ServiceLimit> into, long nowMillis) {
         load(
-                GroupId.SERVICE_LIMITS,
+                KeyPath.KEYSPACE_SERVICE_LIMITS,
                 "the keyspace has no service limit until one is set again",
                 pair -> {
                     long keyspace =
                             Long.parseLong(
-                                    pair.key().toUtf8().substring(GroupId.SERVICE_LIMITS.length()));
+                                    pair.key()
+                                            .toUtf8()
+                                            .substring(KeyPath.KEYSPACE_SERVICE_LIMITS.size()));
                     requireKey(GroupId.serviceLimitKey(keyspace), pair);
                     double rate = Double.parseDouble(pair.value().toUtf8());
                     if (!Double.isFinite(rate) || rate < 0) {
@@ -71,8 +77,8 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
         }
     }
 
-    private void load(String prefix, String remedy, Consumer<KeyValue> parser) {
-        KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
+    private void load(Bytes prefix, String remedy, Consumer<KeyValue> parser) {
+        KeyRange keys = KeyRange.prefix(prefix);
         unreadable.remove(keys);
         store.forEach(
                 keys,

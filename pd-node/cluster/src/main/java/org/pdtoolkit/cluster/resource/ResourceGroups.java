@@ -15,7 +15,6 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.SerialQueue;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
-import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
@@ -23,6 +22,7 @@ import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.JsonTree;
@@ -65,11 +65,11 @@ public final class ResourceGroups implements Duty {
      * @param limits the service limits by keyspace id; a keyspace without an entry is unlimited
      */
     private record Held(
-            List<Compare> guard,
+            LeaderWriter writer,
             ConcurrentSkipListMap<GroupId, Group> groups,
             Map<Long, ServiceLimit> limits) {
-        Held(List<Compare> guard) {
-            this(guard, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
+        Held(LeaderWriter writer) {
+            this(writer, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
         }
     }
 
@@ -94,7 +94,7 @@ public final class ResourceGroups implements Duty {
 
     @Override
     public void enter(Term term, Consumer<String> done) {
-        begin(term.guard(), done);
+        begin(new LeaderWriter(kv, term), done);
     }
 
     /**
@@ -102,8 +102,8 @@ public final class ResourceGroups implements Duty {
      *
      * @param done receives null on success, or the error message
      */
-    public void begin(List<Compare> guard, Consumer<String> done) {
-        Held begun = new Held(guard);
+    public void begin(LeaderWriter writer, Consumer<String> done) {
+        Held begun = new Held(writer);
         held = begun;
         clientBudget.recount(0);
         CompletableFuture.completedFuture(begun)
@@ -129,7 +129,7 @@ public final class ResourceGroups implements Duty {
         boolean absent = begun.groups().putIfAbsent(id, fresh) == null;
         // Ignore the quota: a full store must not prevent this member from becoming leader.
         return absent && !unreadable.contains(id.settingsKey())
-                ? commit(begun, stored(id, fresh))
+                ? begun.writer().commit(List.of(), stored(id, fresh)).thenApply(done -> null)
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -157,32 +157,9 @@ public final class ResourceGroups implements Duty {
 
     /** Persists the writes, subject to the quota. Must run as a task of {@link #changes}. */
     private CompletableFuture<Void> write(Held mine, List<Op> writes) {
-        try {
-            kv.requireSpace(Op.Txn.when(List.of(), writes));
-        } catch (KvException full) {
-            return CompletableFuture.failedFuture(storeFailure(full));
-        }
-        return commit(mine, writes);
-    }
-
-    private CompletableFuture<Void> commit(Held mine, List<Op> writes) {
-        return kv.txn(Op.Txn.when(mine.guard(), writes))
-                .handle(
-                        (result, failure) -> {
-                            if (failure != null) {
-                                throw storeFailure(KvException.unwrapped(failure));
-                            }
-                            if (!result.succeeded()) {
-                                throw new PlacementException(
-                                        PlacementError.NOT_LEADER_ANYMORE, "another member leads");
-                            }
-                            writes.forEach(unreadable::written);
-                            return null;
-                        });
-    }
-
-    private static PlacementException storeFailure(Throwable cause) {
-        return new PlacementException(PlacementError.STORE, cause.getMessage(), cause);
+        return mine.writer()
+                .write(Op.Txn.when(List.of(), writes))
+                .thenRun(() -> writes.forEach(unreadable::written));
     }
 
     private Held held() {

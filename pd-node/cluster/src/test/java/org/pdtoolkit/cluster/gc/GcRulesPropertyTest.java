@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 
-/** Requests by chance, wise and foolish ones; what garbage collection promises holds throughout. */
+/** Checks that the GC invariants hold under random valid and invalid requests. */
 class GcRulesPropertyTest {
     private static final int STEPS = 20_000;
     private static final String[] IDS = {"a", "b", "c", "d", ""};

@@ -19,7 +19,7 @@ import org.pdtoolkit.cluster.gc.GcRefused.Reason;
 class GcRulesTest {
     private static final long NOW = 1_000_500;
 
-    /** {@code id:ts} or {@code id:ts:expiry in seconds}, divided by blanks. */
+    /** Parses space-separated barriers, each {@code id:ts} or {@code id:ts:expirySeconds}. */
     private static Map<Bytes, Barrier> barriers(String text) {
         List<Barrier> barriers =
                 Arrays.stream(text.split(" "))

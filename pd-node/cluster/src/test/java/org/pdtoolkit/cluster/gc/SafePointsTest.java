@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
-/** Keys and values here are read by TiDB, by clients, and by PD that takes over. */
+/** Tests safe points and their stored format, which TiDB, its clients and PD also read. */
 class SafePointsTest {
     private static final long SHARED = GcScope.NO_KEYSPACE;
 
@@ -178,7 +178,7 @@ class SafePointsTest {
         assertEquals("gc_worker 100", updated(services, "gc_worker", 100, Barrier.NEVER));
         assertEquals("gc_worker 100", updated(services, "cdc", 105, 60));
         assertEquals("cdc 105", updated(services, "gc_worker", 120, Barrier.NEVER));
-        // Too late: the caller sees it by the answer.
+        // The timestamp is below the txn safe point, which the response shows.
         assertEquals("gc_worker 105", updated(services, "lightning", 50, 60));
         assertNull(kv.get("/pd/7/gc/safe_point/service/lightning"));
         assertEquals("gc_worker 105", updated(services, "cdc", 0, 0));

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -56,7 +56,7 @@ class KeyspacesTest {
     }
 
     private void settings(String keyspace) {
-        cluster.with(Records.CONFIG, Bytes.utf8("{\"keyspace\":" + keyspace + "}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"keyspace\":" + keyspace + "}"));
     }
 
     private String text(String path) {
@@ -85,7 +85,9 @@ class KeyspacesTest {
                         + " from or to keyspace_level after the keyspace is created";
         assertEquals(expected, refusal(() -> setGcMode("own", Optional.empty())));
         assertEquals(expected, refusal(() -> setGcMode("own", Optional.of("unified"))));
-        assertEquals(expected, refusal(() -> setGcMode("shared", Optional.of("keyspace_level"))));
+        assertEquals(
+                "[PD:keyspace:ErrUnsupportedOperationInKeyspace]keyspace level GC",
+                refusal(() -> setGcMode("shared", Optional.of("keyspace_level"))));
         setGcMode("shared", Optional.of("unified")).join();
     }
 

@@ -16,7 +16,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Region;
@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
 import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
 import org.pdtoolkit.wire.replication_modepb.StoreDRAutoSyncStatus;
 
-/** A cluster that loses its second place, goes on without it, and has it back. */
+/** Tests a cluster that loses its DR datacentre, continues without it, and recovers. */
 class ReplicationModeTest {
     private static final String SETTINGS =
             "{\"replication-mode\":{\"replication-mode\":\"dr-auto-sync\",\"dr-auto-sync\":{"
@@ -53,7 +53,7 @@ class ReplicationModeTest {
                     .put(new Store(StoreInfo.of(id, "store" + id, labels)));
         }
         cluster.report(Region.builder(1).epoch(new Epoch(1, 1)).build());
-        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
     }
 
     private DRAutoSync told() {
@@ -62,7 +62,7 @@ class ReplicationModeTest {
         return status.getDrAutoSync();
     }
 
-    /** Lets a minute pass in which some stores are heard. */
+    /** Advances the clock by a minute, in which the given stores send heartbeats. */
     private void minute(long... heard) {
         Cluster state = cluster.scheduling.cluster();
         now += 60_001;
@@ -106,7 +106,7 @@ class ReplicationModeTest {
 
     @Test
     void theSecondPlaceIsLostAndFoundAgain() {
-        cluster.with(Records.CONFIG, Bytes.utf8(SETTINGS));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
         DRAutoSync first = told();
         assertEquals(DRAutoSyncState.SYNC_RECOVER, first.getState());
         assertEquals("zone", first.getLabelKey());
@@ -135,9 +135,9 @@ class ReplicationModeTest {
 
     @Test
     void whatIsStoredIsReadAgain() {
-        cluster.with(Records.CONFIG, Bytes.utf8(SETTINGS));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
         cluster.with(
-                DrRecord.PATH,
+                KeyPath.DR_STATE,
                 Bytes.utf8(
                         "{\"state\":\"async\",\"state_id\":44,\"async_start\":"
                                 + "\"2023-11-14T23:13:20+01:00\",\"available_stores\":[1,2]}"));
@@ -150,12 +150,12 @@ class ReplicationModeTest {
     void everyMemberKeepsTheStatusInAFile(@TempDir Path dir) throws IOException {
         MemoryKv kv = new MemoryKv();
         DrStateFile file = new DrStateFile(kv, dir, Runnable::run);
-        kv.with("/pd/7/" + DrRecord.PATH, "{\"state\":\"sync\",\"state_id\":4}");
+        kv.with("/pd/7/" + KeyPath.DR_STATE, "{\"state\":\"sync\",\"state_id\":4}");
         file.tick();
         assertFalse(Files.exists(dir.resolve("DR_STATE")));
         kv.with("/pd/7/config", SETTINGS);
         file.tick();
-        kv.with("/pd/7/" + DrRecord.PATH, "{\"state\":\"async\",\"state_id\":5}");
+        kv.with("/pd/7/" + KeyPath.DR_STATE, "{\"state\":\"async\",\"state_id\":5}");
         file.tick();
         assertEquals(
                 "{\"state\":\"async\",\"state_id\":5}", Files.readString(dir.resolve("DR_STATE")));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The numbers of the first two tests are those of PD's {@code token_buckets_test.go}. */
+/** The first two tests use the numbers from PD's {@code token_buckets_test.go}. */
 class GroupTokensTest {
     private static final long CLIENT = 7;
 
@@ -25,11 +25,11 @@ class GroupTokensTest {
     void whoNeedsMoreThanThereIsGetsAnAdvance() {
         GroupTokens group = new GroupTokens(new TokenLimit(2_000, 20_000_000), 200_000);
         grants(190_000, 0, group.request(CLIENT, 190_000, 10_000, now));
-        // 10,000 are left; the rest comes at twice the fill rate.
+        // 10,000 tokens are left; the rest is borrowed at twice the fill rate.
         grants(11_000, 2_750, group.request(CLIENT, 11_000, 10_000, now));
         grants(35_000, 10_000, group.request(CLIENT, 35_000, 10_000, now));
         grants(22_000, 10_000, group.request(CLIENT, 60_000, 10_000, now));
-        // All is owed that may be; half of what comes in is given still.
+        // The client is at its debt limit, but is still granted up to half of a period's refill.
         grants(3_000, 10_000, group.request(CLIENT, 3_000, 10_000, now));
         grants(10_000, 10_000, group.request(CLIENT, 12_000, 10_000, now));
         now += 20_000;
@@ -137,7 +137,7 @@ class GroupTokensTest {
             sum += grant.tokens();
         }
         double seconds = (now - from) / 1_000.0;
-        // Each client is given half of its part in any case, however often it asks.
+        // Each request is granted at least half of the client's share, however often it is sent.
         assertTrue(sum > 0, "nothing was given");
         assertTrue(sum <= 4 * fillRate * seconds, sum + " in " + seconds + " s of " + fillRate);
     }

@@ -26,6 +26,7 @@ import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 import org.pdtoolkit.wire.resource_manager.TokenBucketRequest;
@@ -47,7 +48,8 @@ class ResourceGroupsTest {
     private void lead(String leader) {
         AtomicReference<String> outcome = new AtomicReference<>("not called");
         groups.begin(
-                List.of(Compare.valueEquals(Bytes.utf8("leader"), Bytes.utf8(leader))),
+                new LeaderWriter(
+                        kv, List.of(Compare.valueEquals(Bytes.utf8("leader"), Bytes.utf8(leader)))),
                 outcome::set);
         assertNull(outcome.get());
     }

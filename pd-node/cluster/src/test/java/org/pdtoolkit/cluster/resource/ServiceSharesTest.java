@@ -8,9 +8,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What groups a, b and so on get of a limit of 100 tokens a second. */
+/** Tests how a service limit of 100 tokens per second is divided among groups a, b and so on. */
 class ServiceSharesTest {
-    /** Words such as {@code 8:50/50=30}: priority, fill rate, burst and demand of one group. */
+    /**
+     * Parses groups written as {@code priority:fillRate/burst=demand}, such as {@code 8:50/50=30}.
+     */
     private static Map<GroupId, ServiceShares.Wish> wishes(String text) {
         Map<GroupId, ServiceShares.Wish> wishes = new TreeMap<>();
         for (String word : text.split(" ", -1)) {

@@ -35,9 +35,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/**
- * Garbage collection, keyspaces, global configuration and the store itself, as clients see them.
- */
+/** Tests the GC, keyspace, global config and MetaStorage RPCs through a gRPC client. */
 class DataCallsTest {
     private static final long NOW = 1_700_000_000_000L;
 
@@ -263,7 +261,7 @@ class DataCallsTest {
         String missing =
                 "header { error { type: ENTRY_NOT_FOUND message:"
                         + " \"[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist\" } }";
-        // Its regions still hold keys of others.
+        // The keyspace's regions have not been split yet.
         assertEquals(missing, port.call(KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'shop'"));
         assertEquals(missing, port.call(KeyspaceGrpc.getLoadKeyspaceByIDMethod(), "id: 2"));
         assertTrue(
@@ -282,7 +280,7 @@ class DataCallsTest {
 
     @Test
     void whoFollowsKeyspacesSeesAllOfThemFirst() throws InterruptedException {
-        // As written by a running cluster; here the two stores are apart.
+        // Write the record directly, because the fake cluster does not write to this KV store.
         kv.with("/pd/7/keyspaces/meta/00000000", "\u0008\u0000\u0012\u0001a");
         BlockingQueue<String> seen = port.stream(KeyspaceGrpc.getWatchKeyspacesMethod(), "");
         assertEquals("keyspaces { id: 0 name: \"a\" }", next(seen));

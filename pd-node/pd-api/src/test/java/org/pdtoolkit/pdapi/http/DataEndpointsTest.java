@@ -38,7 +38,10 @@ import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
 import org.pdtoolkit.placement.Records;
 
-/** Keyspaces, markers and the replication mode over HTTP; most answers are recorded ones of PD. */
+/**
+ * Tests the keyspace, GC, marker and replication mode endpoints. Most expected responses were
+ * recorded from PD.
+ */
 class DataEndpointsTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final String KEYSPACES = "/pd/api/v2/keyspaces";
@@ -60,7 +63,7 @@ class DataEndpointsTest {
         Keyspaces keyspaces = new Keyspaces(cluster, directory, () -> NOW, timer);
         ReplicationMode mode = new ReplicationMode(cluster, placement, replication, () -> NOW);
         new KeyspaceEndpoints(placement, keyspaces).addTo(router);
-        new MetaGroupEndpoints(placement, cluster).addTo(router);
+        new MetaGroupEndpoints(placement, keyspaces).addTo(router);
         new MarkerEndpoints(new Markers(kv)).addTo(router);
         new GcEndpoints(placement, safePoints).addTo(router);
         new ReplicationEndpoints(placement, mode).addTo(router);
@@ -207,7 +210,7 @@ class DataEndpointsTest {
                 fixed + "region bound type\"");
     }
 
-    /** PD names the cause twice, and says that its JSON is plain text. */
+    /** PD repeats the cause in the message, and labels the JSON body as plain text. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
+import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.Markers;
 import org.pdtoolkit.cluster.support.MemoryKv;
@@ -99,7 +100,8 @@ class ToolsEndpointsTest {
                         metrics)
                 .addTo(router);
         new MaintenanceEndpoints(new MaintenanceTasks(kv, () -> NOW)).addTo(router);
-        new RestoreEndpoints(placement, restore, new Markers(kv), () -> 1_000).addTo(router);
+        new RestoreEndpoints(placement, new AllocatorReset(restore, new Markers(kv), () -> 1_000))
+                .addTo(router);
         new MarkerEndpoints(new Markers(kv)).addTo(router);
         new CacheEndpoints(placement, cache, cache::forgetRegions).addTo(router);
         new ServiceEndpoints(placement).addTo(router);

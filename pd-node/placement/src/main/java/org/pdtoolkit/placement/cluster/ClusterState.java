@@ -1,6 +1,5 @@
 package org.pdtoolkit.placement.cluster;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -152,11 +151,10 @@ public final class ClusterState implements Duty {
         }
         Term mine = term;
         long nowNanos = time.wallMillis() * NANOS_PER_MILLI;
-        List<Compare> guard = new ArrayList<>(mine.guard());
-        guard.add(Compare.absent(keys.cluster()));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         kv.txn(
-                guard,
+                mine,
+                List.of(Compare.absent(keys.cluster())),
                 List.of(
                         Op.Put.of(keys.cluster(), cluster),
                         Op.Put.of(keys.bootstrapTime(), Bytes.ofLong(nowNanos)),

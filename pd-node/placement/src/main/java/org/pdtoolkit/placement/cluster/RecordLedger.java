@@ -22,6 +22,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -267,6 +268,6 @@ final class RecordLedger {
         closed = true;
         List<Waiting<?>> left = List.copyOf(waiting);
         waiting.clear();
-        left.forEach(change -> change.answer().completeExceptionally(RecordWriter.steppedDown()));
+        left.forEach(change -> change.answer().completeExceptionally(LeaderWriter.steppedDown()));
     }
 }

@@ -153,18 +153,20 @@ final class RecordWriter {
             done.accept(null);
             return;
         }
-        kv.txn(
-                guard(),
+        kv.commit(
+                term,
+                fenceUnchanged(),
                 steps.get(index),
-                List.of(),
-                (result, error) -> {
-                    if (error != null) {
-                        String text = "failed to persist cluster metadata: " + error.getMessage();
-                        done.accept(new PlacementException(PlacementError.STORE, text, error));
-                    } else if (!result.succeeded()) {
-                        done.accept(steppedDown());
-                    } else {
+                failure -> {
+                    if (failure == null) {
                         run(steps, index + 1, done);
+                    } else if (failure.error() == PlacementError.STORE) {
+                        String text = "failed to persist cluster metadata: " + failure.getMessage();
+                        done.accept(
+                                new PlacementException(
+                                        PlacementError.STORE, text, failure.getCause()));
+                    } else {
+                        done.accept(failure);
                     }
                 });
     }
@@ -177,7 +179,8 @@ final class RecordWriter {
      */
     void fence(Consumer<Boolean> done) {
         kv.txn(
-                guard(),
+                term,
+                fenceUnchanged(),
                 List.of(Op.Put.of(keys.recordFence(), Bytes.EMPTY)),
                 List.of(Op.Range.of(keys.recordFence())),
                 (result, error) ->
@@ -190,15 +193,7 @@ final class RecordWriter {
         return (fence == null ? 0 : fence.modRevision()) != fenceRevision;
     }
 
-    private List<Compare> guard() {
-        List<Compare> guard = new ArrayList<>(term.guard());
-        guard.add(Compare.modRevision(keys.recordFence(), fenceRevision));
-        return guard;
-    }
-
-    static PlacementException steppedDown() {
-        return new PlacementException(
-                PlacementError.NOT_LEADER_ANYMORE,
-                "this member stepped down as leader during the request");
+    private List<Compare> fenceUnchanged() {
+        return List.of(Compare.modRevision(keys.recordFence(), fenceRevision));
     }
 }

@@ -35,6 +35,7 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.cluster.ClusterIdentity;
 import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.DutyElsewhere;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnedKv;
 import org.pdtoolkit.placement.election.Successors;
 import org.pdtoolkit.placement.id.IdPool;
@@ -60,7 +61,7 @@ public final class PlacementDriver
     private final AllocatorPeers peers;
     private final ClusterIdentity identity;
     private final Successors successors;
-    private final LeaderKv leaderKv;
+    private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
 
     /** Set before {@link #start}. */
@@ -101,7 +102,7 @@ public final class PlacementDriver
         this.events = events;
         this.peers = peers;
         this.successors = new Successors(consensus);
-        this.leaderKv = new LeaderKv(kv);
+        this.store = kv;
         this.identity =
                 new ClusterIdentity(
                         this.kv, consensus, time, config.entropy(), events, this::identified);
@@ -430,7 +431,11 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<OpResult.Range> read(Op.Range range) {
-        return leaderKv.read(range);
+        return store.range(range)
+                .exceptionallyCompose(
+                        failure ->
+                                CompletableFuture.failedFuture(
+                                        PlacementException.ofStore(failure)));
     }
 
     @Override
@@ -438,7 +443,7 @@ public final class PlacementDriver
         ServingTerm current = servingTerm;
         return current == null || !current.serving()
                 ? failed(PlacementError.NOT_LEADER, "not leader")
-                : leaderKv.write(current.term(), txn);
+                : new LeaderWriter(store, current.term()).write(txn);
     }
 
     private Optional<Member> member(long id) {

@@ -178,22 +178,29 @@ public final class ElectionHistory implements EventSink {
                         record.cause()));
     }
 
+    /**
+     * Decodes the records, newest first. Skips malformed values, which any etcd client can write.
+     */
     private static List<Election> decode(OpResult.Range found) {
         List<Election> records = new ArrayList<>();
         for (KeyValue pair : found.pairs()) {
             String[] fields = pair.value().toUtf8().split("\t", FIELDS);
             if (fields.length == FIELDS) {
-                records.add(
-                        0,
-                        new Election(
-                                Long.parseLong(fields[0]),
-                                Long.parseLong(fields[1]),
-                                fields[2],
-                                fields[3],
-                                fields[7],
-                                Long.parseLong(fields[4]),
-                                Long.parseLong(fields[5]),
-                                Long.parseLong(fields[6])));
+                try {
+                    records.add(
+                            0,
+                            new Election(
+                                    Long.parseLong(fields[0]),
+                                    Long.parseLong(fields[1]),
+                                    fields[2],
+                                    fields[3],
+                                    fields[7],
+                                    Long.parseLong(fields[4]),
+                                    Long.parseLong(fields[5]),
+                                    Long.parseLong(fields[6])));
+                } catch (NumberFormatException malformed) {
+                    // The record is skipped, and is deleted once it is the oldest.
+                }
             }
         }
         return records;

@@ -618,7 +618,8 @@ public final class LeaderElection {
         // Keep serving until the reason is committed, so that the successor can read it.
         parting = true;
         kv.txn(
-                term.guard(),
+                term,
+                List.of(),
                 note,
                 List.of(),
                 (result, error) -> {

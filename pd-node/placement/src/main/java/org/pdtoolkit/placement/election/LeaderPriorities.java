@@ -3,7 +3,6 @@ package org.pdtoolkit.placement.election;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
@@ -159,9 +158,9 @@ public final class LeaderPriorities {
             return CompletableFuture.failedFuture(full);
         }
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        List<Compare> guard = term.guard();
         kv.txn(
-                guard,
+                term,
+                List.of(),
                 List.of(op),
                 List.of(),
                 (result, error) -> {

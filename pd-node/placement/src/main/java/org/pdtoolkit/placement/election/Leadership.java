@@ -236,7 +236,7 @@ public final class Leadership {
     public void release(Term term) {
         term.reset();
         // Ignore the response: if the delete fails, the key expires with its lease.
-        kv.txn(term.guard(), List.of(Op.Delete.of(key)), List.of(), (result, error) -> {});
+        kv.txn(term, List.of(), List.of(Op.Delete.of(key)), List.of(), (result, error) -> {});
     }
 
     /** Ends a term: invalidates it immediately and revokes its lease, which deletes the key. */

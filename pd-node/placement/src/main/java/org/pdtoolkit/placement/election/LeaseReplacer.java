@@ -1,6 +1,5 @@
 package org.pdtoolkit.placement.election;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
@@ -80,16 +79,16 @@ public final class LeaseReplacer {
     }
 
     private void moveTo(ReplicatedKv.Lease lease, long sentNanos) {
-        List<Compare> held = new ArrayList<>(term.guard());
-        held.add(
+        Compare sameLease =
                 new Compare(
                         KeyRange.single(key),
                         Compare.Target.LEASE,
                         Compare.Relation.EQUAL,
                         term.lease(),
-                        Bytes.EMPTY));
+                        Bytes.EMPTY);
         kv.txn(
-                held,
+                term,
+                List.of(sameLease),
                 List.of(Op.Put.of(key, value, lease.id())),
                 List.of(Op.Range.of(key)),
                 (result, error) -> {

@@ -3,6 +3,7 @@ package org.pdtoolkit.placement.election;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KvError;
@@ -14,7 +15,6 @@ import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.placement.Owner;
-import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
@@ -79,6 +79,36 @@ public final class OwnedKv {
     }
 
     /**
+     * Executes {@code success} if {@code term} has not ended and every compare is true, otherwise
+     * {@code failure}.
+     */
+    public void txn(
+            Term term,
+            List<Compare> compares,
+            List<Op> success,
+            List<Op> failure,
+            BiConsumer<OpResult.Txn, KvException> then) {
+        deliver(new LeaderWriter(kv, term).txn(new Op.Txn(compares, success, failure)), then);
+    }
+
+    /** See {@link LeaderWriter#commit}. The callback receives {@code null} or the failure. */
+    public void commit(
+            Term term, List<Compare> fence, List<Op> writes, Consumer<PlacementException> then) {
+        CompletableFuture<?> unused =
+                new LeaderWriter(kv, term)
+                        .commit(fence, writes)
+                        .whenComplete(
+                                (result, failure) -> {
+                                    PlacementException error =
+                                            failure == null
+                                                    ? null
+                                                    : (PlacementException)
+                                                            KvException.unwrapped(failure);
+                                    owner.execute(() -> then.accept(error));
+                                });
+    }
+
+    /**
      * Checks writes made for a client against the quota; see {@link ReplicatedKv#requireSpace}.
      *
      * @throws PlacementException STORE: the store is full
@@ -87,7 +117,7 @@ public final class OwnedKv {
         try {
             kv.requireSpace(Op.Txn.when(List.of(), writes));
         } catch (KvException full) {
-            throw new PlacementException(PlacementError.STORE, full.getMessage(), full);
+            throw PlacementException.ofStore(full);
         }
     }
 

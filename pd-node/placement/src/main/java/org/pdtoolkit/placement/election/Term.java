@@ -67,8 +67,8 @@ public final class Term {
         return revision;
     }
 
-    /** Returns the compares that every write in this term must include. */
-    public List<Compare> guard() {
+    /** Returns the compares that {@link LeaderWriter} adds to every write in this term. */
+    List<Compare> guard() {
         return guard;
     }
 

@@ -1,7 +1,6 @@
 package org.pdtoolkit.placement.id;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
@@ -274,10 +273,9 @@ public final class IdAllocator implements Duty {
             return;
         }
         Term mine = term;
-        List<Compare> guard = new ArrayList<>(mine.guard());
-        guard.add(Compare.modRevision(key, revision));
         kv.txn(
-                guard,
+                mine,
+                List.of(Compare.modRevision(key, revision)),
                 List.of(Op.Put.of(key, Bytes.ofLong(newReserved))),
                 List.of(Op.Range.of(mine.leaderKey()), Op.Range.of(key)),
                 (result, error) -> {

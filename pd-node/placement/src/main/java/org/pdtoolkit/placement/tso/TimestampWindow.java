@@ -1,7 +1,6 @@
 package org.pdtoolkit.placement.tso;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -427,10 +426,9 @@ public final class TimestampWindow implements Duty {
 
     private void save(
             long expectedRevision, long newEndNanos, BiConsumer<OpResult.Txn, KvException> then) {
-        List<Compare> guard = new ArrayList<>(term.guard());
-        guard.add(Compare.modRevision(timestampKey, expectedRevision));
         kv.txn(
-                guard,
+                term,
+                List.of(Compare.modRevision(timestampKey, expectedRevision)),
                 List.of(Op.Put.of(timestampKey, Bytes.ofLong(newEndNanos))),
                 List.of(Op.Range.of(term.leaderKey()), Op.Range.of(timestampKey)),
                 then);

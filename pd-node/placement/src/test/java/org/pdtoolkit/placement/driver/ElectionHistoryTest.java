@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.sim.SimCluster;
@@ -82,5 +83,15 @@ class ElectionHistoryTest {
         List<Election> all = history(2);
         assertEquals(50, all.size());
         assertTrue(all.get(0).atMillis() > all.get(49).atMillis());
+    }
+
+    @Test
+    void malformedRecordsAreSkipped() {
+        List<Election> before = history(2);
+        cluster.store.apply(
+                Op.Put.of(cluster.keys().election(1), Bytes.utf8("x\t1\tpd1\t\t0\t0\t0\tcause")));
+        cluster.store.apply(Op.Put.of(cluster.keys().election(1_000), Bytes.utf8("junk")));
+        assertEquals(1, before.size());
+        assertEquals(before, history(2));
     }
 }

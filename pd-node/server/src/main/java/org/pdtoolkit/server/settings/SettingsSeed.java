@@ -15,15 +15,13 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
-import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
-import org.pdtoolkit.placement.PlacementError;
-import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
 
@@ -97,7 +95,7 @@ public final class SettingsSeed implements Duty {
     @Override
     public void enter(Term term, Consumer<String> done) {
         var unused =
-                seed(term.guard())
+                seed(new LeaderWriter(kv, term))
                         .whenComplete(
                                 (written, failure) ->
                                         done.accept(
@@ -112,14 +110,10 @@ public final class SettingsSeed implements Duty {
         // There is no per-term state to release.
     }
 
-    /**
-     * Writes the initial settings.
-     *
-     * @param guard conditions that hold only while this member is the leader
-     */
-    CompletableFuture<Void> seed(List<Compare> guard) {
+    /** Writes the initial settings. */
+    CompletableFuture<Void> seed(LeaderWriter writer) {
         // This member has applied the writes of earlier leaders, so a local read suffices.
-        return read(true).thenCompose(stored -> write(guard, writes(stored)));
+        return read(true).thenCompose(stored -> write(writer, writes(stored)));
     }
 
     private List<Op> writes(Stored stored) {
@@ -150,19 +144,11 @@ public final class SettingsSeed implements Duty {
         return writes;
     }
 
-    private CompletableFuture<Void> write(List<Compare> guard, List<Op> writes) {
+    private static CompletableFuture<Void> write(LeaderWriter writer, List<Op> writes) {
         if (writes.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return kv.txn(Op.Txn.when(guard, writes))
-                .thenAccept(
-                        result -> {
-                            if (!result.succeeded()) {
-                                throw new PlacementException(
-                                        PlacementError.NOT_LEADER_ANYMORE,
-                                        "this member is no longer the leader");
-                            }
-                        });
+        return writer.commit(List.of(), writes).thenApply(done -> null);
     }
 
     /**
@@ -214,7 +200,7 @@ public final class SettingsSeed implements Duty {
     }
 
     private CompletableFuture<Stored> read(boolean local) {
-        List<Op> reads = new ArrayList<>();
+        List<Op.Range> reads = new ArrayList<>();
         for (Bytes key :
                 List.of(
                         keys.apply(KeyPath.CLUSTER),
@@ -223,7 +209,7 @@ public final class SettingsSeed implements Duty {
                         ControllerSettings.KEY)) {
             reads.add(local ? Op.Range.of(key).asSerializable() : Op.Range.of(key));
         }
-        return kv.txn(Op.Txn.when(List.of(), reads))
+        return kv.ranges(reads)
                 .thenApply(
                         found ->
                                 new Stored(

@@ -19,6 +19,7 @@ import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.wire.JsonTree;
 
 /** The replicated settings in PD's file: how they are read, checked and stored. */
@@ -49,7 +50,7 @@ class FileSettingsTest {
 
     private SettingsSeed lead(String toml) throws IOException {
         SettingsSeed seed = new SettingsSeed(kv, kv::key, settings(toml));
-        seed.seed(List.of()).join();
+        seed.seed(new LeaderWriter(kv, List.of())).join();
         return seed;
     }
 

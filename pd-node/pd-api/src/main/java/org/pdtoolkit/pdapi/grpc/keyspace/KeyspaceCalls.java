@@ -21,6 +21,7 @@ import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.GetAllKeyspacesRequest;
@@ -85,12 +86,7 @@ public final class KeyspaceCalls implements PdCalls {
 
     private GetAllKeyspacesResponse all(GetAllKeyspacesRequest request) {
         long from = Integer.toUnsignedLong(request.getStartId());
-        if (from > KeyspaceDirectory.ID_MAX) {
-            throw new Refusal(
-                    DataErrors.KEYSPACE_SCAN,
-                    Long.toString(from),
-                    Long.toString(KeyspaceDirectory.ID_MAX));
-        }
+
         return GetAllKeyspacesResponse.newBuilder()
                 .addAllKeyspaces(keyspaces.directory().from(from, request.getLimit()))
                 .build();
@@ -114,7 +110,7 @@ public final class KeyspaceCalls implements PdCalls {
             client.onError(refusal.get().asRuntimeException());
             return;
         }
-        KeyRange all = KeyRange.prefix(keys.key(KeyspaceDirectory.METAS));
+        KeyRange all = KeyRange.prefix(keys.key(KeyPath.KEYSPACE_METAS));
         KeyWatch.openAfter(
                 kv.range(Op.Range.of(all))
                         .thenApply(

@@ -29,7 +29,7 @@ public final class MarkerCalls implements PdCalls {
 
     private CompletionStage<IsSnapshotRecoveringResponse> recovering(
             IsSnapshotRecoveringRequest request) {
-        return markers.marked(Markers.SNAPSHOT_RECOVERING)
+        return markers.marked(Markers.Marker.SNAPSHOT_RECOVERING)
                 .thenApply(
                         marked ->
                                 IsSnapshotRecoveringResponse.newBuilder()

@@ -33,6 +33,7 @@ import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.KeyWatch;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 import org.pdtoolkit.wire.pdpb.Error;
@@ -57,10 +58,10 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
  * <p>Thread: any; never blocks.
  */
 public final class GlobalConfigCalls implements PdCalls {
-    private static final String ROOT = "/global/config/";
+    private static final String ROOT = KeyPath.GLOBAL_CONFIG.toUtf8();
 
     /** The only path outside {@link #ROOT} that clients may load. */
-    private static final String CONTROLLER = "resource_group/controller";
+    private static final String CONTROLLER = KeyPath.RESOURCE_CONTROLLER.toUtf8();
 
     private static final int NAMES_MAX = 4_096;
     private static final long NAMED_BYTES_MAX = 16 << 20;

@@ -4,16 +4,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.BarrierIds;
-import org.pdtoolkit.cluster.gc.GcRules;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.GcState;
 import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.cluster.gc.ServiceSafePoints;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
@@ -35,10 +34,12 @@ public final class GcEndpoints implements HttpEndpoints {
 
     private final PdCluster cluster;
     private final SafePoints safePoints;
+    private final ServiceSafePoints serviceSafePoints;
 
     public GcEndpoints(PdCluster cluster, SafePoints safePoints) {
         this.cluster = cluster;
         this.safePoints = safePoints;
+        this.serviceSafePoints = new ServiceSafePoints(safePoints);
     }
 
     @Override
@@ -52,35 +53,28 @@ public final class GcEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> services(HttpCall call, List<String> variables) {
-        return safePoints
-                .state(GcScope.NO_KEYSPACE, true)
-                .thenApply(scoped -> Replies.json(json -> write(json, scoped.state())))
+        return serviceSafePoints
+                .list()
+                .thenApply(listing -> Replies.json(json -> write(json, listing)))
                 .exceptionally(FailureReplies::failed);
     }
 
-    private void write(JsonGenerator json, GcState state) throws IOException {
-        List<Barrier> services = new ArrayList<>(state.barriers().values());
-        services.removeIf(barrier -> barrier.id().equals(GcRules.COLLECTOR));
-        services.add(new Barrier(GcRules.COLLECTOR, state.txnSafePoint(), Barrier.NEVER));
-        long now = safePoints.nowMillis();
-        long smallest = state.txnSafePoint();
+    private static void write(JsonGenerator json, ServiceSafePoints.Listing listing)
+            throws IOException {
         json.writeStartObject();
         json.writeArrayFieldStart("service_gc_safe_points");
-        for (Barrier service : services) {
+        for (Barrier service : listing.services()) {
             json.writeStartObject();
             json.writeStringField("service_id", BarrierIds.display(service.id()));
             json.writeNumberField("expired_at", service.expirySeconds());
             GoJson.unsignedField(json, "safe_point", service.ts());
             json.writeEndObject();
-            if (!service.expired(now) && Long.compareUnsigned(service.ts(), smallest) < 0) {
-                smallest = service.ts();
-            }
         }
         json.writeEndArray();
-        if (smallest != 0) {
-            GoJson.unsignedField(json, "min_service_gc_safe_point", smallest);
+        if (listing.minTs() != 0) {
+            GoJson.unsignedField(json, "min_service_gc_safe_point", listing.minTs());
         }
-        GoJson.unsignedField(json, "gc_safe_point", state.gcSafePoint());
+        GoJson.unsignedField(json, "gc_safe_point", listing.gcSafePoint());
         json.writeEndObject();
     }
 

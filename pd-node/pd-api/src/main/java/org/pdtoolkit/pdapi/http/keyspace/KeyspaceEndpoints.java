@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.Keyspaces;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -33,7 +32,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  */
 public final class KeyspaceEndpoints implements HttpEndpoints {
     private static final String KEYSPACES = Router.V2_ROOT + "/keyspaces";
-    private static final String BOUND_TYPE = "region_bound_type";
+
     private static final String CREATE = "CreateKeyspaceParams";
     private static final String CREATE_BY_ID = "CreateKeyspaceByIDParams";
     private static final String UPDATE = "UpdateConfigParams";
@@ -89,12 +88,7 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
         long from = number(call, "page_token", "ParseUint");
         long limit = number(call, "limit", "ParseInt");
-        if (from > KeyspaceDirectory.ID_MAX) {
-            throw new Refusal(
-                    DataErrors.KEYSPACE_SCAN,
-                    Long.toString(from),
-                    Long.toString(KeyspaceDirectory.ID_MAX));
-        }
+
         // Fetch one extra keyspace; its id is the token for the next page.
         int asked = limit == 0 ? 0 : (int) Math.min(limit + 1, Integer.MAX_VALUE);
         List<KeyspaceMeta> found = keyspaces.directory().from(from, asked);
@@ -164,13 +158,7 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
         Map<?, ?> body = V2Api.body(call, UPDATE);
         Map<String, Optional<String>> changes = V2Api.texts(body, "config", UPDATE);
-        if (Optional.of(KeyspaceDirectory.KEYSPACE_LEVEL_GC)
-                .equals(changes.get(KeyspaceDirectory.GC_MODE))) {
-            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
-        }
-        if (changes.containsKey(BOUND_TYPE)) {
-            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
-        }
+
         return shown(
                 keyspaces.configure(
                         variables.get(0), changes, V2Api.texts(body, "preconditions", UPDATE)));

@@ -5,16 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import org.pdtoolkit.cluster.keyspace.Keyspaces;
 import org.pdtoolkit.cluster.keyspace.MetaServiceGroups;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
-import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.Refusal;
 
@@ -27,23 +25,23 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
     private static final String GROUPS = Router.V2_ROOT + "/meta-service-groups";
     private static final String STATUS = "MetaServiceGroupStatusPatch";
 
-    private final PdCluster founded;
-    private final PdScheduling cluster;
+    private final PdCluster cluster;
+    private final Keyspaces keyspaces;
 
-    public MetaGroupEndpoints(PdCluster founded, PdScheduling cluster) {
-        this.founded = founded;
+    public MetaGroupEndpoints(PdCluster cluster, Keyspaces keyspaces) {
         this.cluster = cluster;
+        this.keyspaces = keyspaces;
     }
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", GROUPS, V2Api.page(founded, (call, v) -> V2Api.done(list())))
-                .add("PATCH", GROUPS, V2Api.page(founded, this::change))
-                .add("PATCH", GROUPS + "/{id}/status", V2Api.page(founded, this::status));
+        router.add("GET", GROUPS, V2Api.page(cluster, (call, v) -> V2Api.done(list())))
+                .add("PATCH", GROUPS, V2Api.page(cluster, this::change))
+                .add("PATCH", GROUPS + "/{id}/status", V2Api.page(cluster, this::status));
     }
 
     private HttpReply list() {
-        List<MetaServiceGroups.Group> groups = MetaServiceGroups.of(cluster.records()).all();
+        List<MetaServiceGroups.Group> groups = keyspaces.metaServiceGroups();
         return V2Api.json(
                 json -> {
                     json.writeStartArray();
@@ -62,20 +60,11 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
                 });
     }
 
-    private CompletionStage<HttpReply> changed(
-            Function<MetaServiceGroups, Change.Writes> decision) {
-        return cluster.change(
-                        state ->
-                                decision.apply(MetaServiceGroups.of(cluster.records()))
-                                        .answer(null))
-                .thenApply(done -> list());
-    }
-
     private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {
         Map<String, Optional<String>> changes = new TreeMap<>();
         V2Api.texts(Map.of("", V2Api.body(call, "map[string]*string")), "", "")
                 .forEach((id, addresses) -> add(changes, id.strip(), addresses.map(String::strip)));
-        return changed(groups -> groups.change(changes));
+        return keyspaces.updateMetaServiceGroups(changes).thenApply(done -> list());
     }
 
     private static void add(
@@ -102,8 +91,10 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
         Map<?, ?> body = V2Api.body(call, STATUS);
-        Integer keyspaces = V2Api.value(body, "assignment_count", Integer.class, STATUS);
+        Integer count = V2Api.value(body, "assignment_count", Integer.class, STATUS);
         Boolean enabled = V2Api.value(body, "enabled", Boolean.class, STATUS);
-        return changed(groups -> groups.status(variables.get(0), keyspaces, enabled));
+        return keyspaces
+                .updateMetaServiceGroupStatus(variables.get(0), count, enabled)
+                .thenApply(done -> list());
     }
 }

@@ -26,16 +26,19 @@ public final class MarkerEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        for (String name : new String[] {Markers.SNAPSHOT_RECOVERING, Markers.PITR_RESTORE_MODE}) {
-            String path = PdApi.V1 + "/admin/cluster/markers/" + name;
-            router.add("GET", path, (call, variables) -> marked(name))
-                    .add("POST", path, (call, variables) -> done(markers.mark(name)))
-                    .add("DELETE", path, (call, variables) -> done(markers.unmark(name)));
-        }
+        add(router, "snapshot-recovering", Markers.Marker.SNAPSHOT_RECOVERING);
+        add(router, "pitr-restore-mode", Markers.Marker.PITR_RESTORE_MODE);
     }
 
-    private CompletionStage<HttpReply> marked(String name) {
-        return markers.marked(name)
+    private void add(Router router, String name, Markers.Marker marker) {
+        String path = PdApi.V1 + "/admin/cluster/markers/" + name;
+        router.add("GET", path, (call, variables) -> marked(marker))
+                .add("POST", path, (call, variables) -> done(markers.mark(marker)))
+                .add("DELETE", path, (call, variables) -> done(markers.unmark(marker)));
+    }
+
+    private CompletionStage<HttpReply> marked(Markers.Marker marker) {
+        return markers.marked(marker)
                 .thenApply(
                         marked ->
                                 Replies.json(

@@ -2,10 +2,8 @@ package org.pdtoolkit.pdapi.http.maintenance;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -28,21 +26,15 @@ import org.pdtoolkit.wire.RequestErrors;
 public final class RestoreEndpoints implements HttpEndpoints {
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
-    private final PdCluster cluster;
-    private final PdRestore restore;
-    private final Markers markers;
-    private final LongSupplier aheadMillis;
+    private static final String NOT_RECOVERING =
+            "can only recover alloc id when recovering mark marked";
 
-    /**
-     * @param aheadMillis how far ahead a request may move the timestamp without {@code
-     *     force-use-larger}
-     */
-    public RestoreEndpoints(
-            PdCluster cluster, PdRestore restore, Markers markers, LongSupplier aheadMillis) {
+    private final PdCluster cluster;
+    private final AllocatorReset reset;
+
+    public RestoreEndpoints(PdCluster cluster, AllocatorReset reset) {
         this.cluster = cluster;
-        this.restore = restore;
-        this.markers = markers;
-        this.aheadMillis = aheadMillis;
+        this.reset = reset;
     }
 
     @Override
@@ -63,13 +55,13 @@ public final class RestoreEndpoints implements HttpEndpoints {
         if (!(body.getOrDefault("force-use-larger", false) instanceof Boolean forced)) {
             throw new Refusal(RequestErrors.RESTORE_VALUE, "force-use-larger");
         }
-        return restore.liftTimestamps(timestamp, forced ? Long.MAX_VALUE : aheadMillis.getAsLong())
+        return reset.raiseTimestamps(timestamp, forced)
                 .thenApply(
                         lift -> {
                             if (lift == PdRestore.Lift.TOO_FAR) {
                                 throw new Refusal(RequestErrors.TIMESTAMP, "too larger than now");
                             }
-                            if (lift == PdRestore.Lift.BEHIND && !forced) {
+                            if (lift == PdRestore.Lift.BEHIND) {
                                 throw new Refusal(RequestErrors.TIMESTAMP, "smaller than now");
                             }
                             return Replies.message(200, "Reset ts successfully.");
@@ -87,23 +79,17 @@ public final class RestoreEndpoints implements HttpEndpoints {
         } catch (Refusal e) {
             return V2Api.done(HttpReply.of(400, PLAIN, e.getMessage()));
         }
-        return markers.marked(Markers.SNAPSHOT_RECOVERING)
-                .thenCompose(marked -> marked ? lifted(id) : notRestoring())
+        return reset.raiseIds(id)
+                .thenApply(
+                        raised ->
+                                raised
+                                        ? HttpReply.of(200, PLAIN, "")
+                                        : HttpReply.of(403, PLAIN, NOT_RECOVERING))
                 .exceptionally(
                         failure ->
                                 HttpReply.of(
                                         500,
                                         PLAIN,
                                         ClusterRoutes.text(KvException.unwrapped(failure))));
-    }
-
-    private CompletableFuture<HttpReply> lifted(long id) {
-        return restore.liftIds(id).thenApply(done -> HttpReply.of(200, PLAIN, ""));
-    }
-
-    /** Returns the error for raising the id allocator outside a snapshot recovery. */
-    private static CompletableFuture<HttpReply> notRestoring() {
-        return CompletableFuture.completedFuture(
-                HttpReply.of(403, PLAIN, "can only recover alloc id when recovering mark marked"));
     }
 }

@@ -2,7 +2,6 @@ package org.pdtoolkit.pdapi.http.resource;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -130,15 +129,19 @@ public final class ResourceEndpoints implements HttpEndpoints {
         ServiceLimit.State limit =
                 groups.serviceLimitOf(id)
                         .orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_UNLIMITED, name, id));
-        Map<String, Object> shown = new LinkedHashMap<>();
-        shown.put(RATE, limit.rate());
-        shown.put("available_tokens", limit.available());
-        shown.put("last_update", GoTime.json(limit.filledMillis()));
         return V2Api.done(
                 HttpReply.of(
-                        200,
-                        Replies.JSON_V2,
-                        GoJson.indentedWide(json -> GoJson.value(json, shown))));
+                        200, Replies.JSON_V2, GoJson.indentedWide(json -> write(json, limit))));
+    }
+
+    private static void write(JsonGenerator json, ServiceLimit.State limit) throws IOException {
+        json.writeStartObject();
+        json.writeFieldName(RATE);
+        GoJson.value(json, limit.rate());
+        json.writeFieldName("available_tokens");
+        GoJson.value(json, limit.available());
+        json.writeStringField("last_update", GoTime.json(limit.filledMillis()));
+        json.writeEndObject();
     }
 
     private CompletionStage<HttpReply> setServiceLimit(HttpCall call, List<String> variables) {

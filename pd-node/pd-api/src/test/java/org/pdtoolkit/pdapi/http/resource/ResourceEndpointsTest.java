@@ -17,8 +17,9 @@ import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.placement.election.LeaderWriter;
 
-/** The answers are those of PD. */
+/** Checks that the responses match PD's. */
 class ResourceEndpointsTest {
     private static final String PAGE = "/resource-manager/api/v1/config/keyspace/service-limit";
 
@@ -45,7 +46,7 @@ class ResourceEndpointsTest {
     void open() {
         MemoryKv kv = new MemoryKv();
         ResourceGroups groups = new ResourceGroups(kv, () -> 1_700_000_000_000L);
-        groups.begin(List.of(), failure -> {});
+        groups.begin(new LeaderWriter(kv, List.of()), failure -> {});
         KeyspaceDirectory keyspaces = new KeyspaceDirectory(new ScriptedScheduling()::records);
         new ResourceEndpoints(groups, new ControllerSettings(kv), keyspaces).addTo(router);
     }

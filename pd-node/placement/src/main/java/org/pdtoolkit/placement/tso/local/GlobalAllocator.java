@@ -433,10 +433,9 @@ public final class GlobalAllocator implements Duty {
         }
         numbered.put(name, suffix);
         Bytes key = keys.suffix(name);
-        List<Compare> guard = new ArrayList<>(term.guard());
-        guard.add(Compare.absent(key));
         kv.txn(
-                guard,
+                term,
+                List.of(Compare.absent(key)),
                 List.of(Op.Put.of(key, Bytes.utf8(Integer.toString(suffix)))),
                 List.of(),
                 (result, error) -> {

@@ -1,0 +1,53 @@
+package org.pdtoolkit.cluster.maintenance;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.placement.PdRestore;
+
+/**
+ * Raises the timestamp and id allocators above the values in a restored backup.
+ *
+ * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
+ */
+public final class AllocatorReset {
+    private final PdRestore restore;
+    private final Markers markers;
+    private final LongSupplier aheadMillis;
+
+    /**
+     * @param aheadMillis how far ahead an unforced request may move the timestamp
+     */
+    public AllocatorReset(PdRestore restore, Markers markers, LongSupplier aheadMillis) {
+        this.restore = restore;
+        this.markers = markers;
+        this.aheadMillis = aheadMillis;
+    }
+
+    /**
+     * Makes all future timestamps larger than {@code timestamp}.
+     *
+     * @param forced whether to accept any timestamp, however far ahead or behind it is
+     */
+    public CompletableFuture<PdRestore.Lift> raiseTimestamps(long timestamp, boolean forced) {
+        return restore.liftTimestamps(timestamp, forced ? Long.MAX_VALUE : aheadMillis.getAsLong())
+                .thenApply(
+                        lift ->
+                                forced && lift == PdRestore.Lift.BEHIND
+                                        ? PdRestore.Lift.DONE
+                                        : lift);
+    }
+
+    /**
+     * Makes all future ids larger than {@code id}.
+     *
+     * @return false, without any change, unless a snapshot recovery is running
+     */
+    public CompletableFuture<Boolean> raiseIds(long id) {
+        return markers.marked(Markers.Marker.SNAPSHOT_RECOVERING)
+                .thenCompose(
+                        marked ->
+                                marked
+                                        ? restore.liftIds(id).thenApply(done -> true)
+                                        : CompletableFuture.completedFuture(false));
+    }
+}
