@@ -6,27 +6,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * The persisted cluster metadata, by path. A path is the key without {@code /pd/<cluster id>/}.
- * Values use PD's encoding. The {@link RecordReader}s determine which paths are loaded.
+ * {@code KeyPath} lists the paths. Values use PD's encoding. The {@link RecordReader}s determine
+ * which paths are loaded.
  *
  * <p>Thread: safe, immutable.
  */
 public final class Records {
     public static final Records NONE = new Records(TreePMap.empty());
-
-    private static final int PADDED_DIGITS = 20;
-
-    /** Path of the metapb.Cluster, which exists once the cluster is bootstrapped. */
-    public static final String CLUSTER = KeyPath.CLUSTER;
-
-    /** Path prefix of the metapb.Store records, followed by the store id. */
-    public static final String STORES = KeyPath.STORES;
-
-    /** Path of the configuration, stored as JSON. */
-    public static final String CONFIG = KeyPath.CONFIG;
 
     private final TreePMap<String, Bytes> values;
 
@@ -36,17 +25,6 @@ public final class Records {
 
     public static Records of(Map<String, Bytes> values) {
         return new Records(TreePMap.from(values));
-    }
-
-    /** Returns the path of a store's record. */
-    public static String store(long id) {
-        return KeyPath.storePath(id);
-    }
-
-    /** Returns the id zero-padded to 20 digits, as used in most paths. */
-    public static String padded(long id) {
-        String digits = Long.toUnsignedString(id);
-        return "0".repeat(PADDED_DIGITS - digits.length()) + digits;
     }
 
     /** Returns the value at the path, or null if there is none. */

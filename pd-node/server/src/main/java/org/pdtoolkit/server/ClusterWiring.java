@@ -51,9 +51,9 @@ import org.pdtoolkit.placement.ClusterListener;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
-import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
@@ -267,7 +267,7 @@ final class ClusterWiring implements Wiring {
     /** Reports whether the cluster is bootstrapped and the stored regions are loaded. */
     CompletionStage<ReadyEndpoints.Knowledge> readiness() {
         return placement
-                .read(Op.Range.of(placement.key(Records.CLUSTER)).asSerializable())
+                .read(Op.Range.of(placement.key(KeyPath.CLUSTER)).asSerializable())
                 .handle(
                         (found, failure) ->
                                 new ReadyEndpoints.Knowledge(

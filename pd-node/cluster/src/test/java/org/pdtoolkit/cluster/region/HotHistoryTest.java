@@ -21,7 +21,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
@@ -45,7 +45,7 @@ class HotHistoryTest {
 
     @BeforeEach
     void heat() {
-        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
         Store store =
                 Store.newBuilder()
                         .setId(1)
@@ -53,7 +53,7 @@ class HotHistoryTest {
                         .setVersion("8.5.0")
                         .setNodeState(NodeState.Serving)
                         .build();
-        cluster.with(Records.store(1), Bytes.wrap(store.toByteArray()));
+        cluster.with(KeyPath.storePath(1), Bytes.wrap(store.toByteArray()));
         Peer leader = new Peer(11, 1, PeerRole.VOTER, false);
         for (int minute = 0; minute < 10; minute++) {
             cluster.scheduling.cluster().now(minute * 60_000L);

@@ -30,7 +30,7 @@ import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -247,7 +247,7 @@ class DataCallsTest {
 
     @Test
     void keyspacesAreFoundByIdBeforeTheyAreByName() {
-        cluster.with(Records.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
         keyspaces.create(OptionalLong.empty(), "shop", Map.of("a", "b")).join();
         String shop =
                 "id: 1 name: \"shop\" created_at: 1700000000 state_changed_at: 1700000000 config {"

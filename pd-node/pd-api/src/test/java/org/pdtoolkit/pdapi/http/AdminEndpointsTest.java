@@ -42,7 +42,7 @@ import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
 import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
 import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -70,7 +70,7 @@ class AdminEndpointsTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
         for (long id = 1; id <= 3; id++) {
             Store store =
                     Store.newBuilder()
@@ -80,7 +80,7 @@ class AdminEndpointsTest {
                             .setNodeState(NodeState.Serving)
                             .setLastHeartbeat(System.currentTimeMillis() * 1_000_000)
                             .build();
-            cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+            cluster.with(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()));
         }
         Peer leader = new Peer(11, 2, PeerRole.VOTER, false);
         List<Peer> peers = List.of(leader, new Peer(12, 3, PeerRole.VOTER, false));
@@ -152,7 +152,7 @@ class AdminEndpointsTest {
 
     @Test
     void explanationsNameTheSettingWithItsValue() {
-        cluster.with(Records.CONFIG, Bytes.utf8("{\"schedule\":{\"replica-schedule-limit\":0}}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"schedule\":{\"replica-schedule-limit\":0}}"));
         String region = answer("GET", "/explain/region/117", "");
         assertTrue(region.contains("\"replica-schedule-limit (0) reached\""), region);
     }

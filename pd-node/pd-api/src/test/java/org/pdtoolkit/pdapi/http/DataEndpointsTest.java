@@ -36,7 +36,7 @@ import org.pdtoolkit.pdapi.http.keyspace.KeyspaceEndpoints;
 import org.pdtoolkit.pdapi.http.keyspace.MetaGroupEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * Tests the keyspace, GC, marker and replication mode endpoints. Most expected responses were
@@ -59,7 +59,7 @@ class DataEndpointsTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        cluster.with(Records.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
         Keyspaces keyspaces = new Keyspaces(cluster, directory, () -> NOW, timer);
         ReplicationMode mode = new ReplicationMode(cluster, placement, replication, () -> NOW);
         new KeyspaceEndpoints(placement, keyspaces).addTo(router);
@@ -297,7 +297,7 @@ class DataEndpointsTest {
                         + "\"acid_consistent\":false}}",
                 plain("GET", path, ""));
         cluster.with(
-                Records.CONFIG,
+                KeyPath.CONFIG,
                 Bytes.utf8(
                         "{\"replication-mode\":{\"replication-mode\":\"dr-auto-sync\","
                                 + "\"dr-auto-sync\":{\"label-key\":\"zone\"}}}"));

@@ -41,7 +41,7 @@ import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.pdapi.http.MemberClient;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreConfig;
 import org.pdtoolkit.schedule.option.RegionSizes;
@@ -152,7 +152,7 @@ class StoreConfigSyncTest {
         awaitSync();
 
         Cluster next =
-                member().with(Records.CONFIG, leader.records().get(Records.CONFIG))
+                member().with(KeyPath.CONFIG, leader.records().get(KeyPath.CONFIG))
                         .scheduling
                         .cluster();
         for (Cluster state : List.of(cluster, next)) {
@@ -165,7 +165,7 @@ class StoreConfigSyncTest {
                         + "\"region-split-keys\":2560000,\"enable-region-bucket\":true,"
                         + "\"region-bucket-size\":\"50MiB\"},"
                         + "\"storage\":{\"engine\":\"raft-kv\"}}}",
-                new String(leader.records().get(Records.CONFIG).toArray(), StandardCharsets.UTF_8));
+                new String(leader.records().get(KeyPath.CONFIG).toArray(), StandardCharsets.UTF_8));
     }
 
     @Test
@@ -303,7 +303,7 @@ class StoreConfigSyncTest {
         assertEquals(0, leader.written);
 
         if (config.startsWith("{")) {
-            leader.with(Records.CONFIG, Bytes.utf8("{\"store\":" + config + "}"));
+            leader.with(KeyPath.CONFIG, Bytes.utf8("{\"store\":" + config + "}"));
         }
         assertEquals(RegionSizes.STANDARD, cluster.regionSizes());
     }

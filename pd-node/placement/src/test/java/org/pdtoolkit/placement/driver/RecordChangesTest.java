@@ -23,7 +23,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.Change;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.SimRegions;
@@ -66,7 +66,7 @@ class RecordChangesTest {
     private static CompletableFuture<Boolean> set(SimNode node, int count, String value) {
         Change.Writes writes = new Change.Writes();
         for (int id = FIRST; id < FIRST + count; id++) {
-            writes.put(Records.store(id), SimRegions.record(value));
+            writes.put(KeyPath.storePath(id), SimRegions.record(value));
         }
         return node.regions().cluster.change(state -> writes.answer(true));
     }
@@ -75,7 +75,7 @@ class RecordChangesTest {
     private static Map<String, Integer> count(Function<String, Bytes> byPath) {
         Map<String, Integer> counts = new TreeMap<>();
         for (int id = FIRST; id < FIRST + MANY; id++) {
-            Bytes value = byPath.apply(Records.store(id));
+            Bytes value = byPath.apply(KeyPath.storePath(id));
             counts.merge(value == null ? "none" : value.toUtf8(), 1, Integer::sum);
         }
         return counts;
@@ -183,8 +183,8 @@ class RecordChangesTest {
         for (Bytes bad : List.of(SimRegions.INVALID, Bytes.wrap(new byte[8 << 20]))) {
             Change.Writes writes =
                     new Change.Writes()
-                            .put(Records.store(FIRST), SimRegions.record("good"))
-                            .put(Records.store(FIRST + 1), bad);
+                            .put(KeyPath.storePath(FIRST), SimRegions.record("good"))
+                            .put(KeyPath.storePath(FIRST + 1), bad);
             assertThrows(
                     CompletionException.class,
                     () -> join(leader.regions().cluster.change(state -> writes.answer(true))));
@@ -206,7 +206,7 @@ class RecordChangesTest {
         Scheduling state = join(next.regions().cluster.ask(Function.identity()));
         assertEquals(List.of("records", "records"), failed, "the journal and the record");
         assertEquals(
-                List.of(Records.store(FIRST)),
+                List.of(KeyPath.storePath(FIRST)),
                 state.cluster().failures().invalidRecords().stream()
                         .map(InvalidRecord::path)
                         .toList());

@@ -22,6 +22,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.cluster.RunningCluster;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.SimRegions;
@@ -75,7 +76,7 @@ class RunningClusterTest {
                 .change(
                         state ->
                                 new Change.Writes()
-                                        .put(Records.store(id), SimRegions.record(address))
+                                        .put(KeyPath.storePath(id), SimRegions.record(address))
                                         .then(after -> address(after, id)));
     }
 
@@ -102,11 +103,11 @@ class RunningClusterTest {
 
     @Test
     void whatEveryClusterHasIsThereWhenItRunsAndStaysAsItIs() {
-        leader.regions().required = Map.of(Records.store(9), SimRegions.record("nine:20160"));
+        leader.regions().required = Map.of(KeyPath.storePath(9), SimRegions.record("nine:20160"));
         cluster.node(2).regions().required =
                 Map.of(
-                        Records.store(8), SimRegions.record("eight:20160"),
-                        Records.store(9), SimRegions.record("other:20160"));
+                        KeyPath.storePath(8), SimRegions.record("eight:20160"),
+                        KeyPath.storePath(9), SimRegions.record("other:20160"));
         bootstrap();
         assertEquals("nine:20160", address(leader, 9));
         SimNode next = failOver();
@@ -120,7 +121,7 @@ class RunningClusterTest {
         assertEquals("two:20160", join(put(leader, 2, "two:20160")));
         Bytes stored = cluster.store.get(cluster.keys().store(2)).value();
         assertEquals("two:20160", stored.toUtf8());
-        assertEquals(stored, leader.regions().cluster.records().get(Records.store(2)));
+        assertEquals(stored, leader.regions().cluster.records().get(KeyPath.storePath(2)));
         assertEquals("two:20160", address(failOver(), 2));
     }
 
@@ -151,7 +152,11 @@ class RunningClusterTest {
         join(
                 leader.regions()
                         .cluster
-                        .change(s -> new Change.Writes().delete(Records.store(2)).answer(true)));
+                        .change(
+                                s ->
+                                        new Change.Writes()
+                                                .delete(KeyPath.storePath(2))
+                                                .answer(true)));
         assertNull(address(leader, 2));
         assertNull(cluster.store.get(cluster.keys().store(2)));
     }
@@ -173,7 +178,7 @@ class RunningClusterTest {
         bootstrap();
         TreeMap<String, Optional<Bytes>> many = new TreeMap<>();
         for (int id = 10; id < 1_010; id++) {
-            many.put(Records.store(id), Optional.of(SimRegions.record("s" + id)));
+            many.put(KeyPath.storePath(id), Optional.of(SimRegions.record("s" + id)));
         }
         join(leader.regions().cluster.change(s -> new Change<>(many, after -> true)));
         assertEquals("s1009", address(leader, 1_009));

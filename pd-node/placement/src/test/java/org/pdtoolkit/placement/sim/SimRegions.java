@@ -16,6 +16,7 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
@@ -98,7 +99,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     @Override
     public List<String> paths() {
-        return List.of(Records.STORES);
+        return List.of(KeyPath.STORES);
     }
 
     @Override
@@ -125,7 +126,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         for (String path : changed) {
-            long id = Long.parseUnsignedLong(path.substring(Records.STORES.length()));
+            long id = Long.parseUnsignedLong(path.substring(KeyPath.STORES.length()));
             Bytes value = records.get(path);
             if (value == null) {
                 into.cluster().stores().remove(id);

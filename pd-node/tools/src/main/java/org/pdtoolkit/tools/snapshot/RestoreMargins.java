@@ -2,9 +2,9 @@ package org.pdtoolkit.tools.snapshot;
 
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
@@ -17,11 +17,6 @@ import org.pdtoolkit.tools.storage.OfflineException;
  * result depends only on the snapshot and the margins, so all members restore the same data.
  */
 final class RestoreMargins {
-    private static final Bytes PD_PREFIX = Bytes.utf8("/pd/");
-
-    /** Matches the keys of the id limit and of the global and local timestamp limits. */
-    private static final Pattern LIMITS =
-            Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
 
     /** The maximum id margin, which leaves most of the id space available. */
     static final long IDS_MAX = 1L << 60;
@@ -44,10 +39,10 @@ final class RestoreMargins {
      * @throws OfflineException if the sum overflows
      */
     Pair apply(Bytes key, Pair record) {
-        if (!key.startsWith(PD_PREFIX)) {
+        if (!key.startsWith(KeyPath.PD_ROOT)) {
             return record;
         }
-        Matcher limit = LIMITS.matcher(key.toUtf8());
+        Matcher limit = KeyPath.ALLOCATION_LIMITS.matcher(key.toUtf8());
         Bytes value = limit.matches() ? StoredHistory.value(record) : Bytes.EMPTY;
         if (value.size() != Long.BYTES) {
             return record;

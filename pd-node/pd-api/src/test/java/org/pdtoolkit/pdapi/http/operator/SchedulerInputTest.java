@@ -39,7 +39,7 @@ import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.operator.CancelReason;
@@ -88,7 +88,7 @@ class SchedulerInputTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        lead(Map.of(Records.CONFIG, Bytes.utf8("{}")));
+        lead(Map.of(KeyPath.CONFIG, Bytes.utf8("{}")));
     }
 
     @AfterEach
@@ -347,8 +347,8 @@ class SchedulerInputTest {
         String config =
                 "{'schedule':{'schedulers-v2':[{'type':'evict-leader','args':['x']},"
                         + "{'type':'grant-leader'}]}}";
-        lead(Map.of(Records.CONFIG, Bytes.utf8(config.replace('\'', '"'))));
-        assertEquals(List.of(Records.CONFIG), invalidRecords());
+        lead(Map.of(KeyPath.CONFIG, Bytes.utf8(config.replace('\'', '"'))));
+        assertEquals(List.of(KeyPath.CONFIG), invalidRecords());
 
         accepted("POST /schedulers", "{'name':'" + EVICT + "','store_id':1}");
         accepted("DELETE /schedulers/grant-leader-scheduler", "");

@@ -26,7 +26,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.BackgroundPool;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -50,7 +50,7 @@ class RegionEndpointsTest {
 
     @BeforeEach
     void open() {
-        cluster.with(Records.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
         KeyspaceDirectory keyspaces = new KeyspaceDirectory(cluster::records);
         new Keyspaces(cluster, keyspaces, () -> NOW, timer)
                 .create(OptionalLong.of(1), "ks1", Map.of())

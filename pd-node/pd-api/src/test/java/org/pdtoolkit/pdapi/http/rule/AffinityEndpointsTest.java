@@ -21,7 +21,7 @@ import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -49,7 +49,7 @@ class AffinityEndpointsTest {
                             .setVersion("8.5.0")
                             .setNodeState(NodeState.Serving)
                             .build();
-            cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+            cluster.with(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()));
         }
         new AffinityEndpoints(placement, new AffinityRequests(cluster, () -> NOW)).addTo(router);
         assertEquals(

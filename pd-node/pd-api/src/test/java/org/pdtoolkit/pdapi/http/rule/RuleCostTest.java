@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -130,7 +130,7 @@ class RuleCostTest {
         RuleFixture pd = new RuleFixture();
         Load.DISJOINT_RULES.add(pd, 0, FEW);
         Rule before = pd.cluster.rules().get("g", "r7");
-        pd.store.with(Records.CONFIG, Bytes.utf8("{\"schedule\":{\"leader-schedule-limit\":9}}"));
+        pd.store.with(KeyPath.CONFIG, Bytes.utf8("{\"schedule\":{\"leader-schedule-limit\":9}}"));
         assertSame(before, pd.cluster.rules().get("g", "r7"));
     }
 

@@ -23,7 +23,7 @@ import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
-import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.eraftpb.HardState;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Peer;
@@ -54,7 +54,7 @@ class RecoveryEndpointsTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        cluster.with(Records.CONFIG, Bytes.utf8("{}"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
         for (long id = 1; id <= 3; id++) {
             Store store =
                     Store.newBuilder()
@@ -63,7 +63,7 @@ class RecoveryEndpointsTest {
                             .setVersion("8.5.0")
                             .setNodeState(NodeState.Serving)
                             .build();
-            cluster.with(Records.store(id), Bytes.wrap(store.toByteArray()));
+            cluster.with(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()));
         }
         cluster.scheduling.cluster().now(60_000);
         heartbeat(null);
