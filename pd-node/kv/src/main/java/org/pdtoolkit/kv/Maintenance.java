@@ -79,7 +79,7 @@ public interface Maintenance {
      * Consumes chunks of a stream. The bytes are valid only during the call. May block or throw.
      */
     @FunctionalInterface
-    interface Pieces {
+    interface ChunkConsumer {
         void accept(byte[] bytes, int from, int length);
     }
 
@@ -89,7 +89,7 @@ public interface Maintenance {
         long bytes();
 
         /** Writes the whole snapshot to {@code target}. Blocks, and uses bounded memory. */
-        void writeTo(Pieces target);
+        void writeTo(ChunkConsumer target);
 
         @Override
         void close();

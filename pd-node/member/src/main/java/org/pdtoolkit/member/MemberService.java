@@ -69,7 +69,7 @@ final class MemberService implements MemberChanges {
     @Override
     public CompletableFuture<Changed> add(List<String> asked, boolean learner) {
         List<String> peerUrls = asked.stream().map(MemberUrl::normal).toList();
-        KvError refusal = valid(peerUrls) ? mayAdd(learner) : KvError.MEMBER_URLS_INVALID;
+        KvError refusal = valid(peerUrls) ? checkAdd(learner) : KvError.MEMBER_URLS_INVALID;
         if (refusal != null) {
             return refused(refusal);
         }
@@ -82,7 +82,7 @@ final class MemberService implements MemberChanges {
 
     @Override
     public CompletableFuture<Changed> remove(long id) {
-        KvError refusal = mayRemove(id);
+        KvError refusal = checkRemove(id);
         if (refusal != null) {
             return refused(refusal);
         }
@@ -109,13 +109,13 @@ final class MemberService implements MemberChanges {
 
     /** Promotes through the leader, and retries after a leader change until the deadline. */
     private CompletableFuture<Changed> promote(long id, long deadlineNanos) {
-        return promoteHere(id)
-                .exceptionallyCompose(failure -> promoteThere(id, failure))
-                .exceptionallyCompose(failure -> promoteAgain(id, deadlineNanos, failure));
+        return promoteLocally(id)
+                .exceptionallyCompose(failure -> forwardPromotion(id, failure))
+                .exceptionallyCompose(failure -> retryPromotion(id, deadlineNanos, failure));
     }
 
     /** Forwards the promotion to the leader if the local attempt failed with NOT_LEADER. */
-    private CompletableFuture<Changed> promoteThere(long id, Throwable failure) {
+    private CompletableFuture<Changed> forwardPromotion(long id, Throwable failure) {
         long leader = state.softState().leader();
         if (!isNotLeader(failure) || leader == 0 || leader == self) {
             return CompletableFuture.failedFuture(KvException.unwrapped(failure));
@@ -127,7 +127,7 @@ final class MemberService implements MemberChanges {
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
     }
 
-    private CompletableFuture<Changed> promoteAgain(
+    private CompletableFuture<Changed> retryPromotion(
             long id, long deadlineNanos, Throwable failure) {
         if (!isNotLeader(failure) || context.now() - deadlineNanos >= 0) {
             return CompletableFuture.failedFuture(KvException.unwrapped(failure));
@@ -151,7 +151,7 @@ final class MemberService implements MemberChanges {
      * Promotes the learner if this member is the leader. Only the leader knows a learner's
      * progress.
      */
-    CompletableFuture<Changed> promoteHere(long id) {
+    CompletableFuture<Changed> promoteLocally(long id) {
         return consensus
                 .caughtUp(id)
                 .thenCompose(
@@ -168,7 +168,7 @@ final class MemberService implements MemberChanges {
 
     // ---- health checks (etcd's strict reconfiguration check)
 
-    private KvError mayAdd(boolean learner) {
+    private KvError checkAdd(boolean learner) {
         if (!rules.strict()) {
             return null;
         }
@@ -182,7 +182,7 @@ final class MemberService implements MemberChanges {
         return healthy ? null : KvError.UNHEALTHY;
     }
 
-    private KvError mayRemove(long id) {
+    private KvError checkRemove(long id) {
         Member member = membership.find(id);
         if (!rules.strict() || (member != null && member.learner())) {
             return null;
@@ -232,7 +232,7 @@ final class MemberService implements MemberChanges {
     }
 
     private static boolean valid(String text) {
-        if (text.length() > Member.URL_LENGTH_MAX || !MemberUrl.isReadable(text)) {
+        if (text.length() > Member.URL_LENGTH_MAX || !MemberUrl.isValid(text)) {
             return false;
         }
         MemberUrl url = MemberUrl.of(text);

@@ -34,13 +34,13 @@ import org.pdtoolkit.member.loop.ApplyLoop;
 import org.pdtoolkit.member.loop.ConsensusLoop;
 import org.pdtoolkit.member.loop.CorruptionCheck;
 import org.pdtoolkit.member.loop.Environment;
+import org.pdtoolkit.member.loop.FastFailover;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.loop.NodeMaintenance;
 import org.pdtoolkit.member.loop.RoundTrips;
 import org.pdtoolkit.member.loop.SnapshotTransfer;
 import org.pdtoolkit.member.loop.StoreQuota;
-import org.pdtoolkit.member.loop.Succession;
 import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.loop.VoterPromise;
 import org.pdtoolkit.member.loop.WatchLoop;
@@ -99,8 +99,8 @@ public final class NodeRuntime implements AutoCloseable {
     private final WatchLoop watches;
     private final KvService kv;
     private final KvService etcd;
-    private final Publication publication;
-    private final Removal removal;
+    private final MemberPublisher publication;
+    private final RemovalShutdown removal;
     private final MemberService members;
     private final GroupView view;
     private final AutoCompactor compactor;
@@ -130,10 +130,8 @@ public final class NodeRuntime implements AutoCloseable {
         AppliedState applied = StartDecision.repairLog(storage.log(), ordered.applied());
         RaftLog log = openLog(applied);
         RuntimeOptions numbers = options.runtime();
-        machine =
-                new KvMachine(
-                        ordered,
-                        KvLimits.DEFAULT.withAnswerBytesMax(numbers.store().answerBytes()));
+        KvLimits limits = KvLimits.DEFAULT.withResponseBytesMax(numbers.store().answerBytes());
+machine = new KvMachine(ordered, limits);
         watches = new WatchLoop(context, machine.watches());
         PeerIdentity self = new PeerIdentity(identity.clusterId(), identity.memberId());
         transport = environment.network(self, new Peers(), options);
@@ -161,12 +159,14 @@ public final class NodeRuntime implements AutoCloseable {
         etcd = kv.waitingForLeader();
         maintenance = new NodeMaintenance(ordered, machine, state, apply);
         corruption.connect(kv);
-        removal = new Removal(context, options.name(), identity, membership, this::stopServing);
-        publication = new Publication(context, options, decision, membership, state, kv);
+        removal =
+                new RemovalShutdown(
+                        context, options.name(), identity, membership, this::stopServing);
+        publication = new MemberPublisher(context, options, decision, membership, state, kv);
         quota =
                 new StoreQuota(
                         identity.memberId(), numbers.store(), ordered, machine, kv, maintenance);
-        kv.limit(quota);
+        kv.setQuota(quota);
         compactor = new AutoCompactor(numbers.compaction(), context.now());
         view = new GroupView(identity.memberId(), state, membership, consensus);
         members =
@@ -180,7 +180,7 @@ public final class NodeRuntime implements AutoCloseable {
                         etcd,
                         consensus);
         switch (decision.kind()) {
-            case FOUND -> found(raft);
+            case FOUND -> bootstrap(raft);
             case JOIN ->
                     LOG.info(
                             "joining an existing cluster of {} members", decision.members().size());
@@ -202,7 +202,7 @@ public final class NodeRuntime implements AutoCloseable {
         VoterPromise promise =
                 new VoterPromise(numbers.voteWithheldNanos(), numbers.electionTicks() / 2);
         if (!fresh) {
-            promise.heard(context.now());
+            promise.renew(context.now());
         }
         return promise;
     }
@@ -219,7 +219,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    private void found(RaftNode raft) {
+    private void bootstrap(RaftNode raft) {
         List<Member> initial = decision.members();
         raft.bootstrap(
                 initial.stream()
@@ -275,7 +275,7 @@ public final class NodeRuntime implements AutoCloseable {
                         .preVote(numbers.preVote())
                         .checkQuorum(true)
                         .commitByVote(true)
-                        .turnTicks(Math.min(Succession.TURN_TICKS, numbers.electionTicks()))
+                        .turnTicks(Math.min(FastFailover.TURN_TICKS, numbers.electionTicks()))
                         .maxUncommittedBytes(UNCOMMITTED_BYTES_MAX)
                         .applied(applied)
                         .random(context.random()::nextInt)
@@ -332,11 +332,11 @@ public final class NodeRuntime implements AutoCloseable {
      * Starts the timer. Periodic tasks run with the Raft tick unless the tick interval is too long.
      */
     private void startTimer() {
-        NoLeaderNotice notice =
-                new NoLeaderNotice(context, identity.memberId(), membership, state, transport);
-        Chores chores =
-                new Chores(context::now)
-                        .every(HOUSEKEEPING_MILLIS, this::keepHouse)
+        NoLeaderWarning notice =
+                new NoLeaderWarning(context, identity.memberId(), membership, state, transport);
+        PeriodicTasks chores =
+                new PeriodicTasks(context::now)
+                        .every(HOUSEKEEPING_MILLIS, this::runHousekeeping)
                         .every(LEADER_CHECK_MILLIS, notice::poll)
                         .every(QUOTA_CHECK_MILLIS, quota::check)
                         .every(LEASE_CHECK_MILLIS, this::revokeExpired)
@@ -487,20 +487,20 @@ public final class NodeRuntime implements AutoCloseable {
     private void onMembers(List<Member> members) {
         directory.update(members);
         if (membership.isRemoved(identity.memberId())) {
-            removal.applied();
+            removal.onRemoved();
         }
     }
 
     /** Runs several tasks together to save timer wake-ups. */
-    private void keepHouse() {
+    private void runHousekeeping() {
         kv.expire();
         publication.publish();
         removal.poll();
-        dismissRemoved();
+        disconnectRemovedPeers();
     }
 
-    private void dismissRemoved() {
-        if (directory.isOverdue()) {
+    private void disconnectRemovedPeers() {
+        if (directory.hasExpiredPeer()) {
             apply.offer(() -> directory.update(membership.members()));
         }
     }
@@ -521,7 +521,7 @@ public final class NodeRuntime implements AutoCloseable {
                             LOG.info("history compacted: revision={}", revision);
                             kv.compact(revision, false);
                         });
-        apply.offer(apply::compactOn);
+        apply.offer(apply::continueCompaction);
     }
 
     private void compactLog(long index) {
@@ -532,7 +532,7 @@ public final class NodeRuntime implements AutoCloseable {
     @Override
     public void close() {
         if (state.softState().role() == Role.LEADER) {
-            handOver();
+            transferLeadership();
         }
         workers.stopTimer();
         consensus.stop();
@@ -548,7 +548,7 @@ public final class NodeRuntime implements AutoCloseable {
         storage.close();
     }
 
-    private void handOver() {
+    private void transferLeadership() {
         for (Member member : membership.members()) {
             if (member.id() == identity.memberId() || !view.recentlyActive(member.id())) {
                 continue;
@@ -591,8 +591,8 @@ public final class NodeRuntime implements AutoCloseable {
         }
 
         @Override
-        public void onKnownTo(long peer) {
-            publication.onKnown();
+        public void onAlreadyPublished(long peer) {
+            publication.onAlreadyPublished();
         }
 
         @Override
@@ -602,7 +602,7 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public void onPromise(long peer, int millis) {
-            consensus.promised(peer, millis);
+            consensus.setPeerPromise(peer, millis);
         }
 
         @Override
@@ -611,7 +611,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
 
         @Override
-        public boolean isDismissed(long id) {
+        public boolean shouldRejectAsRemoved(long id) {
             // A learner never rejects a removed member, whose vote it cannot replace.
             Member self = membership.find(identity.memberId());
             return membership.isRemoved(id)
@@ -621,7 +621,7 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public void onRemoved(long peer) {
-            removal.toldBy(peer);
+            removal.onConfirmed(peer);
         }
 
         @Override
@@ -641,7 +641,7 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public CompletableFuture<List<Member>> promote(long id) {
-            return members.promoteHere(id).thenApply(MemberChanges.Changed::members);
+            return members.promoteLocally(id).thenApply(MemberChanges.Changed::members);
         }
 
         @Override

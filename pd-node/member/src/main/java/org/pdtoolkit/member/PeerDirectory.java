@@ -42,13 +42,13 @@ final class PeerDirectory {
         peers.keySet().stream()
                 .filter(id -> !now.containsKey(id))
                 .forEach(id -> leaving.putIfAbsent(id, until));
-        leaving.values().removeIf(this::isOver);
+        leaving.values().removeIf(this::isExpired);
         leaving.keySet().forEach(id -> now.put(id, peers.get(id)));
         peers = now;
         transport.setPeers(now);
     }
 
-    private boolean isOver(long until) {
+    private boolean isExpired(long until) {
         return context.now() - until > 0;
     }
 
@@ -58,7 +58,7 @@ final class PeerDirectory {
     }
 
     /** Returns whether a grace period has ended, so that {@link #update} must be called. */
-    boolean isOverdue() {
-        return !leaving.isEmpty() && leaving.values().stream().anyMatch(this::isOver);
+    boolean hasExpiredPeer() {
+        return !leaving.isEmpty() && leaving.values().stream().anyMatch(this::isExpired);
     }
 }

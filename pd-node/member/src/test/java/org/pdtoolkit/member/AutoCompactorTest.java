@@ -47,7 +47,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void aNewLeaderGoesOnFromTheSamplesItKeptAsFollower() {
+    void aNewLeaderUsesTheSamplesItTookAsFollower() {
         List<String> done = day(new CompactionPolicy(true, TimeUnit.HOURS.toMillis(1)), 10 * 60);
         assertEquals("600:540", done.get(0));
     }

@@ -47,7 +47,7 @@ class CorruptionCheckTest {
     }
 
     @Test
-    void aMemberThatHoldsSomethingElseIsFoundWhenItComesBack() throws Exception {
+    void aCorruptMemberIsDetectedAfterItsRestart() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
             put(cluster.leader(), "k", "v");
             cluster.settle();

@@ -111,7 +111,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void whoeverIsAskedToPromoteFindsTheLeaderWhileItChanges() throws Exception {
+    void aPromotionThroughAnyMemberSurvivesALeaderChange() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
             for (int i = 0; i < 20; i++) {
                 NodeRuntime heir = cluster.followers().get(i % 2);
@@ -158,7 +158,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void whoRemovesItselfStillAnswers() throws Exception {
+    void aMemberThatRemovesItselfStillResponds() throws Exception {
         TestCluster cluster = TestCluster.started(directory);
         NodeRuntime leader = cluster.leader();
         assertEquals(2, get(leader.members().remove(id(leader))).members().size());
@@ -252,7 +252,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void whatCannotBeIsRefused() throws Exception {
+    void invalidChangesAreRejected() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1, 10_000)) {
             cluster.startAll();
             NodeRuntime node = cluster.leader();
@@ -333,7 +333,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void aSurvivorGoesOnAlone() throws Exception {
+    void aSurvivorContinuesAsTheOnlyMember() throws Exception {
         TestCluster cluster = TestCluster.started(directory);
         put(cluster.leader(), "k", "v");
         NodeRuntime survivor = cluster.followers().get(0);

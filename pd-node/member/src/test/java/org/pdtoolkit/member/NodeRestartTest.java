@@ -46,7 +46,7 @@ class NodeRestartTest {
     @TempDir Path directory;
 
     @Test
-    void aMemberThatComesBackIsWhoItWasAndCatchesUp() throws Exception {
+    void aRestartedMemberKeepsItsIdAndCatchesUp() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
             String name = cluster.nameOf(cluster.followers().get(0));
             long id = cluster.node(name).consensus().memberId();
@@ -64,7 +64,7 @@ class NodeRestartTest {
     }
 
     @Test
-    void whatWasAcknowledgedSurvivesTheEndOfAllMembers() throws Exception {
+    void acknowledgedWritesSurviveARestartOfAllMembers() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
             long revision = 0;
             for (int i = 0; i < 50; i++) {
@@ -184,7 +184,7 @@ class NodeRestartTest {
     }
 
     @Test
-    void aMemberWithDataDoesNotAskWhatItsClusterIs() throws Exception {
+    void aMemberWithDataSkipsTheColdStart() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
             put(cluster.leader(), "key", "value");
             long id = cluster.node("m1").consensus().memberId();

@@ -65,7 +65,7 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
      *
      * @throws IllegalArgumentException unless this is a simple change with one operation
      */
-    public byte[] encodeOldForm() {
+    public byte[] encodeV1() {
         if (changes.size() != 1 || transition != Transition.AUTO) {
             throw new IllegalArgumentException(
                     "a V1 conf change must be a simple change with exactly one operation: " + this);
@@ -88,12 +88,12 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
     public static ConfChange decode(Entry entry) {
         return switch (entry.type()) {
             case NORMAL -> throw new IllegalArgumentException("not a membership change: " + entry);
-            case CONF_CHANGE -> decodeOldForm(entry.data());
+            case CONF_CHANGE -> decodeV1(entry.data());
             case CONF_CHANGE_V2 -> decodeV2(entry.data());
         };
     }
 
-    private static ConfChange decodeOldForm(byte[] data) {
+    private static ConfChange decodeV1(byte[] data) {
         ProtoReader reader = new ProtoReader(data);
         ChangeType type = ChangeType.ADD_NODE;
         long nodeId = 0;
@@ -190,7 +190,7 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
                     .append('}');
         }
         if (context.length > 0) {
-            text.append(" context:").append(Texts.quoted(context));
+            text.append(" context:").append(Formats.quoted(context));
         }
         return text.toString();
     }

@@ -130,7 +130,7 @@ final class Elections {
     }
 
     /** Handles a vote request of the current term, or a pre-vote request of a later term. */
-    void answer(Message request) {
+    void handleVoteRequest(Message request) {
         boolean preVote = request.type() == MessageType.PRE_VOTE;
         boolean canVote =
                 raft.vote() == request.from()

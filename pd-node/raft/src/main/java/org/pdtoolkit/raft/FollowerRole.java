@@ -36,7 +36,7 @@ final class FollowerRole {
                     raft.forward(message, 0);
                 }
             }
-            case READ_INDEX_RESP -> raft.reads().answered(message);
+            case READ_INDEX_RESP -> raft.reads().handleResponse(message);
             case TIMEOUT_NOW -> {
                 raft.emit(new RaftEvent.TimeoutNowReceived(raft.id(), raft.term(), message.from()));
                 raft.elections().campaignForTransfer();
@@ -57,7 +57,7 @@ final class FollowerRole {
             raft.emit(
                     new RaftEvent.ProposalDropped(
                             raft.id(),
-                            Texts.format(
+                            Formats.format(
                                     "not forwarding to leader %x at term %d",
                                     raft.leader(), raft.term())));
             throw new RaftException(RaftException.Kind.PROPOSAL_DROPPED);

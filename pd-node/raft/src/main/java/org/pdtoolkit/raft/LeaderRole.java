@@ -72,7 +72,7 @@ final class LeaderRole {
                     appendAccepted(message.from(), message.index(), progress);
                 }
             }
-            case HEARTBEAT_RESP -> heartbeatAnswered(message, progress);
+            case HEARTBEAT_RESP -> handleHeartbeatResponse(message, progress);
             case SNAP_STATUS -> snapshotReported(message, progress);
             case UNREACHABLE -> unreachable(message.from(), progress);
             case TRANSFER_LEADER -> transfer(message.from(), progress);
@@ -91,12 +91,12 @@ final class LeaderRole {
         }
         if (raft.transferee() != Raft.NONE) {
             drop(
-                    Texts.format(
+                    Formats.format(
                             "[term %d] transfer leadership to %x is in progress",
                             raft.term(), raft.transferee()));
         }
         long pendingBefore = raft.membership().pendingIndex();
-        if (!append(raft.membership().checked(message.entries()))) {
+        if (!append(raft.membership().validateProposals(message.entries()))) {
             raft.membership().assumePendingUpTo(pendingBefore);
             drop("appending new entries to log would exceed uncommitted entry size limit");
         }
@@ -362,7 +362,7 @@ final class LeaderRole {
         return true;
     }
 
-    private void heartbeatAnswered(Message message, Progress progress) {
+    private void handleHeartbeatResponse(Message message, Progress progress) {
         progress.setRecentActive(true);
         progress.resumeAppends();
         // Recover from lost appends. If the inflight window is full, an empty append is enough.

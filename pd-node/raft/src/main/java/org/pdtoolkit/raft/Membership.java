@@ -43,7 +43,7 @@ final class Membership {
      *
      * @throws RaftException PROPOSAL_DROPPED if a change cannot be decoded
      */
-    List<Entry> checked(List<Entry> proposals) {
+    List<Entry> validateProposals(List<Entry> proposals) {
         List<Entry> result = proposals;
         for (int i = 0; i < proposals.size(); i++) {
             Entry entry = proposals.get(i);
@@ -51,7 +51,7 @@ final class Membership {
                 continue;
             }
             ConfChange change = decode(entry);
-            String reason = whyRefused(change);
+            String reason = rejectionReason(change);
             if (reason == null) {
                 pendingIndex = raft.log().lastIndex() + i + 1;
                 continue;
@@ -78,7 +78,7 @@ final class Membership {
         }
     }
 
-    private String whyRefused(ConfChange change) {
+    private String rejectionReason(ConfChange change) {
         boolean joint = raft.tracker().configuration().isJoint();
         boolean noChanges = change.changes().isEmpty();
         if (!raft.config().disableConfChangeValidation()) {
@@ -101,14 +101,14 @@ final class Membership {
             // it.
             return "an empty conf change cannot enter a joint config";
         }
-        return raft.config().disableConfChangeValidation() ? null : tryOut(change);
+        return raft.config().disableConfChangeValidation() ? null : dryRun(change);
     }
 
     /**
      * Dry-runs the change and returns its error, or null. No other change is pending, so a change
      * that fails now would also fail on apply, where failure is fatal.
      */
-    private String tryOut(ConfChange change) {
+    private String dryRun(ConfChange change) {
         try {
             compute(change);
             return null;

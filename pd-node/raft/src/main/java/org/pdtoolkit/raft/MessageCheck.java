@@ -7,9 +7,9 @@ final class MessageCheck {
     private MessageCheck() {}
 
     /** Returns why an incoming message is malformed, or null if it is valid. */
-    static String defectOf(Message message) {
+    static String validate(Message message) {
         return switch (message.type()) {
-            case APP -> message.term() == 0 ? "no term" : defectOfAppend(message);
+            case APP -> message.term() == 0 ? "no term" : validateAppend(message);
             case SNAP ->
                     message.term() == 0
                             ? "no term"
@@ -38,7 +38,7 @@ final class MessageCheck {
     }
 
     /** Checks that the entries have consecutive indexes and non-decreasing terms. */
-    private static String defectOfAppend(Message message) {
+    private static String validateAppend(Message message) {
         List<Entry> entries = message.entries();
         long term = message.logTerm();
         if (message.index() < 0) {

@@ -47,7 +47,7 @@ final class Raft {
     private long transferee;
 
     /** Entries that a candidate appends after its initial empty entry if it wins this term. */
-    private List<Entry> opening = List.of();
+    private List<Entry> electedProposals = List.of();
 
     private int electionElapsed;
     private int heartbeatElapsed;
@@ -109,23 +109,23 @@ final class Raft {
 
     private void tickElection() {
         electionElapsed = Math.min(electionElapsed + 1, ELAPSED_TICKS_MAX);
-        if (isPromotable() && electionElapsed >= silenceTicksMax()) {
+        if (isPromotable() && electionElapsed >= electionTimeoutTicks()) {
             electionElapsed = 0;
             step(Message.builder(MessageType.HUP).from(id()).build());
         }
     }
 
     /** Returns the number of ticks without leader contact after which this node campaigns. */
-    private int silenceTicksMax() {
+    private int electionTimeoutTicks() {
         if (config.turnTicks() == 0 || leader == NONE) {
             return randomizedElectionTicks;
         }
-        long turn = config.electionTicks() + (long) turn() * config.turnTicks();
+        long turn = config.electionTicks() + (long) campaignRank() * config.turnTicks();
         return (int) Math.min(turn, 2L * config.electionTicks() - 1);
     }
 
     /** Returns how many voters campaign before this node if the current leader fails. */
-    int turn() {
+    int campaignRank() {
         IdSet voters = tracker.configuration().voters().all();
         int before = 0;
         for (int i = 0; i < voters.size() && voters.get(i) != id(); i++) {
@@ -184,7 +184,7 @@ final class Raft {
                     leaderRole.reduceUncommitted(Entry.payloadSize(entries));
                 }
             }
-            case VOTE, PRE_VOTE -> elections.answer(message);
+            case VOTE, PRE_VOTE -> elections.handleVoteRequest(message);
             default -> stepRole(message);
         }
     }
@@ -315,7 +315,7 @@ final class Raft {
     void becomeCandidate() {
         Invariant.check(role != Role.LEADER, "leader cannot become candidate");
         reset(term + 1);
-        opening = List.of();
+        electedProposals = List.of();
         vote = id();
         role = Role.CANDIDATE;
         emit(new RaftEvent.RoleTaken(id(), role, term));
@@ -334,18 +334,18 @@ final class Raft {
         if (!leaderRole.append(List.of(Entry.emptyProposal()))) {
             throw new InvariantViolation("the empty entry of a new leader was refused");
         }
-        if (!opening.isEmpty()) {
+        if (!electedProposals.isEmpty()) {
             // This cannot fail: the size limit does not apply while no payload is uncommitted.
-            leaderRole.append(opening);
-            opening = List.of();
+            leaderRole.append(electedProposals);
+            electedProposals = List.of();
         }
         emit(new RaftEvent.RoleTaken(id(), role, term));
     }
 
     /** See {@link RaftNode#proposeIfElected}. */
-    void opening(List<Entry> entries) {
+    void electedProposals(List<Entry> entries) {
         Invariant.check(role == Role.CANDIDATE, "proposeIfElected requires the candidate role");
-        opening = entries;
+        electedProposals = entries;
     }
 
     /** Forgets the leader without any other effect. */
@@ -420,7 +420,7 @@ final class Raft {
     }
 
     void note(RaftEvent.Level level, String format, Object... arguments) {
-        emit(new RaftEvent.Note(level, Texts.format(format, arguments)));
+        emit(new RaftEvent.Note(level, Formats.format(format, arguments)));
     }
 
     // ---- output for Ready

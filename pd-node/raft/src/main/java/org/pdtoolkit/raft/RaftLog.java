@@ -333,7 +333,7 @@ final class RaftLog {
 
     @Override
     public String toString() {
-        return Texts.format(
+        return Formats.format(
                 "committed=%d, applied=%d, applying=%d, unstable.offset=%d,"
                         + " unstable.offsetInProgress=%d, len(unstable.Entries)=%d",
                 committed,

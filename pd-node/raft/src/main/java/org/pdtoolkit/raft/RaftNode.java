@@ -42,7 +42,7 @@ public final class RaftNode {
         verify = config.verify();
         lastSoftState = raft.softState();
         lastHardState = raft.hardState();
-        checked();
+        verifyState();
     }
 
     /**
@@ -68,8 +68,7 @@ public final class RaftNode {
         for (Peer peer : peers) {
             ConfChange change = ConfChange.of(ChangeType.ADD_NODE, peer.id(), peer.context());
             entries.add(
-                    new Entry(
-                            1, entries.size() + 1L, EntryType.CONF_CHANGE, change.encodeOldForm()));
+                    new Entry(1, entries.size() + 1L, EntryType.CONF_CHANGE, change.encodeV1()));
         }
         raft.log().append(entries);
         raft.log().commitTo(entries.size());
@@ -77,13 +76,13 @@ public final class RaftNode {
         for (Peer peer : peers) {
             raft.membership().apply(ConfChange.of(ChangeType.ADD_NODE, peer.id(), new byte[0]));
         }
-        checked();
+        verifyState();
     }
 
     /** Advances the logical clock by one tick. */
     public void tick() {
         raft.tick();
-        checked();
+        verifyState();
     }
 
     /**
@@ -101,7 +100,7 @@ public final class RaftNode {
                 && raft.tracker().get(message.from()) == null) {
             throw new RaftException(RaftException.Kind.STEP_PEER_NOT_FOUND);
         }
-        String defect = MessageCheck.defectOf(message);
+        String defect = MessageCheck.validate(message);
         if (defect != null) {
             raft.note(
                     RaftEvent.Level.ERROR,
@@ -119,7 +118,7 @@ public final class RaftNode {
         try {
             raft.step(message);
         } finally {
-            checked();
+            verifyState();
         }
     }
 
@@ -159,7 +158,7 @@ public final class RaftNode {
      * @param batch the data is not copied
      */
     public void proposeIfElected(List<byte[]> batch) {
-        raft.opening(entries(batch));
+        raft.electedProposals(entries(batch));
     }
 
     private static List<Entry> entries(List<byte[]> batch) {
@@ -202,7 +201,7 @@ public final class RaftNode {
      */
     public ConfState applyConfChange(ConfChange change) {
         ConfState confState = raft.membership().apply(change);
-        checked();
+        verifyState();
         return confState;
     }
 
@@ -227,8 +226,8 @@ public final class RaftNode {
      *
      * @see RaftConfig#turnTicks
      */
-    public int turn() {
-        return raft.turn();
+    public int campaignRank() {
+        return raft.campaignRank();
     }
 
     /** Returns whether this node may become leader. */
@@ -292,7 +291,7 @@ public final class RaftNode {
         if (async) {
             StorageMessages.add(raft, messages, hardState, entries, snapshot, committed);
         } else {
-            addAnswersToOthers(messages);
+            addPeerResponses(messages);
         }
         Ready ready =
                 new Ready(
@@ -306,11 +305,11 @@ public final class RaftNode {
                         mustSync,
                         raft.takeEvents());
         accept(ready);
-        checked();
+        verifyState();
         return ready;
     }
 
-    private void addAnswersToOthers(List<Message> messages) {
+    private void addPeerResponses(List<Message> messages) {
         List<Message> afterAppend = raft.messagesAfterAppend();
         for (int i = 0; i < afterAppend.size(); i++) {
             if (afterAppend.get(i).to() != raft.id()) {
@@ -347,11 +346,11 @@ public final class RaftNode {
                 onAdvance.add(afterAppend.get(i));
             }
         }
-        if (StorageMessages.needsAppendAnswer(raft, snapshot)) {
-            onAdvance.add(StorageMessages.appendAnswer(raft, snapshot));
+        if (StorageMessages.needsAppendResponse(raft, snapshot)) {
+            onAdvance.add(StorageMessages.appendResponse(raft, snapshot));
         }
         if (!committed.isEmpty()) {
-            onAdvance.add(StorageMessages.applyAnswer(raft, committed));
+            onAdvance.add(StorageMessages.applyResponse(raft, committed));
         }
     }
 
@@ -365,10 +364,10 @@ public final class RaftNode {
         for (int i = 0; i < due.size(); i++) {
             raft.step(due.get(i));
         }
-        checked();
+        verifyState();
     }
 
-    private void checked() {
+    private void verifyState() {
         if (verify) {
             StateCheck.check(raft);
         }

@@ -69,7 +69,7 @@ final class ReadIndexes {
         long index = raft.log().committed();
         if (raft.tracker().isOnlyVoter(raft.id())
                 || raft.config().readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
-            answer(request, index);
+            respond(request, index);
             return;
         }
         waiting.add(new Waiting(index, request));
@@ -134,11 +134,11 @@ final class ReadIndexes {
         while (confirmed < reached && !waiting.isEmpty()) {
             Waiting next = waiting.remove();
             confirmed++;
-            answer(next.request(), next.index());
+            respond(next.request(), next.index());
         }
     }
 
-    private void answer(Message request, long index) {
+    private void respond(Message request, long index) {
         if (request.from() == Raft.NONE || request.from() == raft.id()) {
             readStates.add(new ReadState(index, request.entries().get(0).data()));
         } else {
@@ -151,7 +151,7 @@ final class ReadIndexes {
     }
 
     /** Handles the leader's response to this follower's request. */
-    void answered(Message answer) {
+    void handleResponse(Message answer) {
         if (answer.entries().size() != 1) {
             raft.note(
                     RaftEvent.Level.ERROR,

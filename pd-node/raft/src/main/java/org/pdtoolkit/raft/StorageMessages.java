@@ -29,10 +29,10 @@ final class StorageMessages {
     private static Message append(
             Raft raft, HardState hardState, List<Entry> entries, Snapshot snapshot) {
         List<Message> responses = new ArrayList<>(raft.messagesAfterAppend());
-        if (needsAppendAnswer(raft, snapshot)) {
+        if (needsAppendResponse(raft, snapshot)) {
             // Add this response last, so that the leader's own acknowledgement is processed while
             // the entries' terms are still in the unstable log.
-            responses.add(appendAnswer(raft, snapshot));
+            responses.add(appendResponse(raft, snapshot));
         }
         return Message.builder(MessageType.STORAGE_APPEND)
                 .to(Message.APPEND_THREAD)
@@ -46,7 +46,7 @@ final class StorageMessages {
                 .build();
     }
 
-    static boolean needsAppendAnswer(Raft raft, Snapshot snapshot) {
+    static boolean needsAppendResponse(Raft raft, Snapshot snapshot) {
         return raft.log().unstable().count() > 0 || !snapshot.isEmpty();
     }
 
@@ -55,7 +55,7 @@ final class StorageMessages {
      * ignored after a term change because the entries may have been replaced. The term change
      * causes another write with its own response.
      */
-    static Message appendAnswer(Raft raft, Snapshot snapshot) {
+    static Message appendResponse(Raft raft, Snapshot snapshot) {
         Message.Builder answer =
                 Message.builder(MessageType.STORAGE_APPEND_RESP)
                         .to(raft.id())
@@ -73,12 +73,12 @@ final class StorageMessages {
                 .to(Message.APPLY_THREAD)
                 .from(raft.id())
                 .entries(committed)
-                .responses(List.of(applyAnswer(raft, committed)))
+                .responses(List.of(applyResponse(raft, committed)))
                 .build();
     }
 
     /** Returns the response that marks {@code committed} as applied. */
-    static Message applyAnswer(Raft raft, List<Entry> committed) {
+    static Message applyResponse(Raft raft, List<Entry> committed) {
         return Message.builder(MessageType.STORAGE_APPLY_RESP)
                 .to(raft.id())
                 .from(Message.APPLY_THREAD)

@@ -111,7 +111,7 @@ final class Unstable {
             ignored("index " + index + " matched unstable snapshot");
         } else if (known != term) {
             ignored(
-                    Texts.format(
+                    Formats.format(
                             "(index,term)=(%d,%d) mismatched with entry at (%d,%d) in unstable log",
                             index, term, index, known));
         } else {

@@ -48,10 +48,10 @@ class ConfChangeTest {
     @Test
     void theOldFormHoldsExactlyOneOperation() {
         ConfChange change = ConfChange.of(ChangeType.ADD_LEARNER_NODE, 5, new byte[] {9});
-        byte[] data = change.encodeOldForm();
+        byte[] data = change.encodeV1();
         assertArrayEquals(bytes("080010031805220109"), data);
         assertEquals(change, ConfChange.decode(entry(EntryType.CONF_CHANGE, data)));
-        assertThrows(IllegalArgumentException.class, ConfChange.LEAVE_JOINT::encodeOldForm);
+        assertThrows(IllegalArgumentException.class, ConfChange.LEAVE_JOINT::encodeV1);
     }
 
     @Test

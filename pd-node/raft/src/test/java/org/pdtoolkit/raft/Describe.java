@@ -105,7 +105,7 @@ final class Describe {
         switch (entry.type()) {
             case NORMAL -> {
                 type = "EntryNormal";
-                payload = Texts.quoted(entry.data());
+                payload = Formats.quoted(entry.data());
             }
             case CONF_CHANGE -> {
                 type = "EntryConfChange";

@@ -285,7 +285,7 @@ class LeaderTest {
     }
 
     @Test
-    void anAcknowledgementBehindTheOwnLogCountsForNothing() {
+    void anAcknowledgementBeyondTheLogIsIgnored() {
         Solo solo = Solo.of(3);
         solo.lead();
         solo.acknowledge(2, 7);

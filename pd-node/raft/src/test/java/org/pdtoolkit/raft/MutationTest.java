@@ -51,7 +51,7 @@ class MutationTest {
     }
 
     @Test
-    void theUnchangedCoreIsNotAccused() {
+    void theUnchangedCorePasses() {
         String text = "final class Raft {";
         PatchedClasses core = Mutant.core(Mutant.patch("Raft.java", text, text));
         assertNull(hunt(core, 3));

@@ -146,7 +146,7 @@ class RaftLogTest {
     }
 
     @Test
-    void commitMovesUpOnlyAndNeverBehindTheEnd() {
+    void commitOnlyIncreasesAndNeverPassesTheEnd() {
         storage.append(Solo.entries(1, 1, 2, 3));
         RaftLog log = log();
         log.commitTo(2);

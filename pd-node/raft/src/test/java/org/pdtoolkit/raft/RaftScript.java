@@ -239,7 +239,7 @@ final class RaftScript {
             throw new ScriptError("v1 conf change can only have one operation and no transition");
         }
         if (oldForm) {
-            Entry entry = new Entry(0, 0, EntryType.CONF_CHANGE, change.encodeOldForm());
+            Entry entry = new Entry(0, 0, EntryType.CONF_CHANGE, change.encodeV1());
             Message proposal = Message.builder(MessageType.PROP).entries(List.of(entry)).build();
             on(block.nodes().get(0), node -> node.step(proposal));
         } else {

@@ -39,7 +39,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSeedAlwaysTellsTheSameStory(boolean async) {
+    void aSeedIsDeterministic(boolean async) {
         for (int seed = 1; seed <= 5; seed++) {
             assertEquals(story(seed, async), story(seed, async));
         }

@@ -68,7 +68,7 @@ public final class Scheduling {
         failures = cluster.failures();
         operators = new Operators(cluster);
         patrol = new Patrol(cluster, operators);
-        operators.watch(new Outcomes(patrol.check()));
+        operators.watch(new CheckerFeedback(patrol.check()));
         schedulers = new Schedulers(cluster, operators);
         schedulers.follow(List.of(), Map.of());
         scatter = new Scatter(cluster, operators, patrol::lookSoon);
@@ -178,7 +178,7 @@ public final class Scheduling {
                         : RegionChange.none(before);
         // The index has changed, so the change must be returned even if a later stage fails.
         try {
-            cluster.hot().regionReported(region);
+            cluster.hot().onRegionHeartbeat(region);
         } catch (RuntimeException e) {
             failures.report(HOT_STATISTICS, e);
         }
@@ -211,7 +211,7 @@ public final class Scheduling {
             return false;
         }
         store.heartbeat(stats, cluster.now());
-        failures.contain(HOT_STATISTICS, () -> cluster.hot().storeReported(storeId, stats));
+        failures.contain(HOT_STATISTICS, () -> cluster.hot().onStoreHeartbeat(storeId, stats));
         return true;
     }
 

@@ -20,7 +20,7 @@ class ContainmentTest {
     private final Cluster cluster = Fixture.cluster();
     private final Set<String> failed = new TreeSet<>();
     private Scheduling scheduling;
-    private ObedientStores stores;
+    private FakeStores stores;
 
     @BeforeEach
     void oneHealthyRegionAndOneThatLacksReplicas() {
@@ -28,7 +28,7 @@ class ContainmentTest {
         cluster.regions().put(Fixture.region(1, "", "m", "1*,2,3"));
         cluster.regions().put(Fixture.region(2, "m", "", "1*"));
         scheduling = new Scheduling(cluster);
-        stores = new ObedientStores(cluster, scheduling.operators());
+        stores = new FakeStores(cluster, scheduling.operators());
     }
 
     private void contain() {
@@ -39,7 +39,7 @@ class ContainmentTest {
         for (int i = 0; i < 30; i++) {
             stores.report(100_000);
             scheduling.tick(cluster.now() + 10_000, () -> false);
-            stores.obey();
+            stores.executeCommands();
         }
     }
 

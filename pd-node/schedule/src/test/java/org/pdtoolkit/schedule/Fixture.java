@@ -102,7 +102,7 @@ public final class Fixture {
         Region region = cluster.regions().get(regionId);
         RegionFlow flow = new RegionFlow(10, 100_000, bytes, bytes / 100, 0, 0, 0, 0, 60);
         for (int i = 0; i < minutes; i++) {
-            cluster.hot().regionReported(region.toBuilder().flow(flow).build());
+            cluster.hot().onRegionHeartbeat(region.toBuilder().flow(flow).build());
         }
     }
 

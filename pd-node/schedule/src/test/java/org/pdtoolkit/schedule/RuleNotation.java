@@ -36,7 +36,7 @@ public final class RuleNotation {
                     case '!' -> isolationLevel = rest;
                     case '[' -> {
                         String[] values = rest.replace("]", "").split("\\+", -1);
-                        rule = rule.on(LabelConstraint.in(label(values[0]), values));
+                        rule = rule.withConstraints(LabelConstraint.in(label(values[0]), values));
                     }
                     default -> {}
                 }

@@ -31,7 +31,7 @@ class SchedulingTest {
         Fixture.stores(cluster, 3);
         cluster.regions().put(Fixture.region(1, "1*,2,3w"));
         Scheduling scheduling = new Scheduling(cluster);
-        ObedientStores stores = new ObedientStores(cluster, scheduling.operators());
+        FakeStores stores = new FakeStores(cluster, scheduling.operators());
 
         pass(scheduling, stores, 2);
         assertFalse(witness(cluster), "no rule asks for a witness");
@@ -56,7 +56,7 @@ class SchedulingTest {
         cluster.labels(RegionLabels.NONE.with(List.of(), List.of(label)));
         cluster.regions().put(Fixture.region(1, "1*"));
         Scheduling scheduling = new Scheduling(cluster);
-        ObedientStores stores = new ObedientStores(cluster, scheduling.operators());
+        FakeStores stores = new FakeStores(cluster, scheduling.operators());
         stores.splitNoMore();
         for (int i = 0; i < 60; i++) {
             pass(scheduling, stores, 10_000L);
@@ -68,15 +68,15 @@ class SchedulingTest {
         return cluster.regions().get(1).peers().stream().anyMatch(Peer::witness);
     }
 
-    private static void pass(Scheduling scheduling, ObedientStores stores, int halfMinutes) {
+    private static void pass(Scheduling scheduling, FakeStores stores, int halfMinutes) {
         for (int i = 0; i < halfMinutes; i++) {
             pass(scheduling, stores, 30_000L);
         }
     }
 
-    private static void pass(Scheduling scheduling, ObedientStores stores, long millis) {
+    private static void pass(Scheduling scheduling, FakeStores stores, long millis) {
         stores.report(100_000);
         scheduling.tick(scheduling.cluster().now() + millis, () -> false);
-        stores.obey();
+        stores.executeCommands();
     }
 }

@@ -28,7 +28,7 @@ class SignaturesTest {
     private static final Path CLASSES = Path.of("target/classes");
 
     @Test
-    void theListIsCurrent() throws Exception {
+    void signatureFileIsUpToDate() throws Exception {
         List<String> lines = new ArrayList<>();
         lines.add("API_VERSION " + StorageProvider.API_VERSION);
         for (Class<?> type : publicTypes()) {
@@ -44,7 +44,7 @@ class SignaturesTest {
     }
 
     @Test
-    void nothingOfAThirdPartyIsInIt() throws Exception {
+    void apiExposesNoThirdPartyTypes() throws Exception {
         for (String line : Files.readAllLines(LIST)) {
             for (String word : line.split("[^A-Za-z0-9_.$]+")) {
                 boolean qualified = word.matches("([a-z0-9]+\\.)+[A-Z].*");

@@ -23,7 +23,7 @@ final class DiskFileSystem implements FileSystemOps {
         try {
             DurableFiles.createDirectories(directory);
         } catch (IOException e) {
-            throw sorted(directory, 0, e);
+            throw classify(directory, 0, e);
         }
     }
 
@@ -58,7 +58,7 @@ final class DiskFileSystem implements FileSystemOps {
         try {
             return new DiskHandle(file, DurableFiles.open(file, options));
         } catch (IOException e) {
-            throw sorted(file, 0, e);
+            throw classify(file, 0, e);
         }
     }
 
@@ -77,7 +77,7 @@ final class DiskFileSystem implements FileSystemOps {
         DurableFiles.syncDirectory(directory);
     }
 
-    private static IOException sorted(Path file, long bytes, IOException e) {
+    private static IOException classify(Path file, long bytes, IOException e) {
         return DurableFiles.isOutOfSpace(file, bytes, e) ? new NoSpaceException(e) : e;
     }
 
@@ -112,7 +112,7 @@ final class DiskFileSystem implements FileSystemOps {
                     at += channel.write(source, at);
                 }
             } catch (IOException e) {
-                throw sorted(file, bytes, e);
+                throw classify(file, bytes, e);
             }
         }
 

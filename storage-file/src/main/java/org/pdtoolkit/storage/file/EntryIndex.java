@@ -74,7 +74,7 @@ final class EntryIndex {
     /** Appends an entry after the last one. */
     void add(LogRecord entry, int segment, long offset) {
         if (head + size == terms.length) {
-            moveInto(size > terms.length / 2 ? terms.length * 2 : terms.length);
+            resize(size > terms.length / 2 ? terms.length * 2 : terms.length);
         }
         int at = head + size;
         terms[at] = entry.term();
@@ -90,7 +90,7 @@ final class EntryIndex {
         }
     }
 
-    private void moveInto(int capacity) {
+    private void resize(int capacity) {
         int end = head + size;
         terms = Arrays.copyOf(Arrays.copyOfRange(terms, head, end), capacity);
         offsets = Arrays.copyOf(Arrays.copyOfRange(offsets, head, end), capacity);
@@ -127,7 +127,7 @@ final class EntryIndex {
         }
         cachedFrom = Math.max(cachedFrom, first);
         if (terms.length > 64 && size < terms.length / 8) {
-            moveInto(Math.max(64, Integer.highestOneBit(size + 1) * 2));
+            resize(Math.max(64, Integer.highestOneBit(size + 1) * 2));
         }
     }
 

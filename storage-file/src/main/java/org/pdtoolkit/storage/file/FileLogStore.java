@@ -73,7 +73,7 @@ final class FileLogStore implements LogStore {
         if (newMetadata == null) {
             throw new IllegalArgumentException("log metadata must not be null");
         }
-        start(new LogBody.State(true, HardState.EMPTY, 0, 0, 0, newMetadata));
+        rollSegment(new LogBody.State(true, HardState.EMPTY, 0, 0, 0, newMetadata));
         metadata = newMetadata;
     }
 
@@ -127,8 +127,9 @@ final class FileLogStore implements LogStore {
         requireInitialised();
         Contract.requireConsecutive(entries, firstIndex(), lastIndex());
         long bytes = LogBody.appendBytes(entries);
-        if (segments.wantsRoll(bytes)) {
-            start(new LogBody.State(false, hard, baseIndex, baseTerm, index.last(), metadata));
+        if (segments.shouldRoll(bytes)) {
+            rollSegment(
+                    new LogBody.State(false, hard, baseIndex, baseTerm, index.last(), metadata));
         }
         long first = entries.isEmpty() ? index.last() + 1 : entries.get(0).index();
         FrameFile active = segments.active();
@@ -168,7 +169,7 @@ final class FileLogStore implements LogStore {
         baseIndex = until;
         baseTerm = term;
         index.dropThrough(until);
-        drop();
+        deleteUnusedSegments();
     }
 
     @Override
@@ -177,12 +178,12 @@ final class FileLogStore implements LogStore {
         if (newBase < 0) {
             throw new IllegalArgumentException("base index must not be negative: " + newBase);
         }
-        start(new LogBody.State(true, state, newBase, newBaseTerm, newBase, metadata));
+        rollSegment(new LogBody.State(true, state, newBase, newBaseTerm, newBase, metadata));
         index.restart(newBase + 1);
         hard = state;
         baseIndex = newBase;
         baseTerm = newBaseTerm;
-        drop();
+        deleteUnusedSegments();
     }
 
     private interface Filler {
@@ -203,7 +204,7 @@ final class FileLogStore implements LogStore {
         }
     }
 
-    private void start(LogBody.State state) {
+    private void rollSegment(LogBody.State state) {
         try {
             segments.roll(state);
         } catch (FileSystemOps.NoSpaceException e) {
@@ -213,7 +214,7 @@ final class FileLogStore implements LogStore {
         }
     }
 
-    private void drop() {
+    private void deleteUnusedSegments() {
         try {
             segments.dropBefore(firstNeededSegment());
         } catch (IOException e) {

@@ -24,7 +24,7 @@ final class FileNames {
     }
 
     /** Deletes the temporary files left by a crash. */
-    static void deleteLeftovers(FileSystemOps fs, Path directory) throws IOException {
+    static void deleteTemporaryFiles(FileSystemOps fs, Path directory) throws IOException {
         for (String name : fs.list(directory)) {
             if (name.endsWith(TEMPORARY)) {
                 fs.delete(directory.resolve(name));

@@ -66,7 +66,7 @@ final class FileOrderedStore implements OrderedStore {
     static FileOrderedStore open(FileSystemOps fs, Path directory, FileOptions options, Fuse fuse)
             throws IOException {
         fs.createDirectories(directory);
-        FileNames.deleteLeftovers(fs, directory);
+        FileNames.deleteTemporaryFiles(fs, directory);
         FileOrderedStore store = new FileOrderedStore(fs, directory, options, fuse);
         List<Long> generations = FileNames.numbers(fs, directory, SUFFIX, NAME_DIGITS);
         if (generations.isEmpty()) {
@@ -207,7 +207,7 @@ final class FileOrderedStore implements OrderedStore {
                 return;
             }
             long slice = Math.max(rewriteBytes / SLICES, frameBytes * SLICE_FACTOR);
-            carryOn(slice);
+            advanceRewrite(slice);
         } catch (FileSystemOps.NoSpaceException e) {
             // The batch is already in the old file. Retry the rewrite after some more garbage has
             // accumulated.
@@ -218,7 +218,7 @@ final class FileOrderedStore implements OrderedStore {
         }
     }
 
-    private void carryOn(long bytes) throws IOException {
+    private void advanceRewrite(long bytes) throws IOException {
         if (rewrite.advance(bytes)) {
             switchTo(rewrite, image);
             rewrite = null;
@@ -234,7 +234,7 @@ final class FileOrderedStore implements OrderedStore {
                 long generation = file.header().number() + 1;
                 rewrite = StateRewrite.start(fs, path(generation), generation, image);
             }
-            carryOn(bytes);
+            advanceRewrite(bytes);
         } catch (FileSystemOps.NoSpaceException e) {
             abandonRewrite();
             throw Fuse.full(directory, e);

@@ -37,7 +37,7 @@ final class FileSnapshotStore implements SnapshotStore {
 
     static FileSnapshotStore open(FileSystemOps fs, Path directory, Fuse fuse) throws IOException {
         fs.createDirectories(directory);
-        FileNames.deleteLeftovers(fs, directory);
+        FileNames.deleteTemporaryFiles(fs, directory);
         // The previous process may have died between renaming a snapshot and syncing the directory.
         // That snapshot is visible now, so make it durable.
         fs.syncDirectory(directory);
@@ -181,7 +181,7 @@ final class FileSnapshotStore implements SnapshotStore {
         }
     }
 
-    private synchronized void written(FileWriter writer) {
+    private synchronized void releaseWriter(FileWriter writer) {
         if (writing == writer) {
             writing = null;
         }
@@ -222,7 +222,7 @@ final class FileSnapshotStore implements SnapshotStore {
                 fs.rename(temporary, path);
                 fs.syncDirectory(directory);
                 open = false;
-                written(this);
+                releaseWriter(this);
                 return new SnapshotId(header.number(), header.firstSequence(), bytes);
             } catch (FileSystemOps.NoSpaceException e) {
                 close();
@@ -238,7 +238,7 @@ final class FileSnapshotStore implements SnapshotStore {
                 return;
             }
             open = false;
-            written(this);
+            releaseWriter(this);
             try {
                 handle.close();
                 fs.delete(temporary);

@@ -34,7 +34,7 @@ final class FileStorage implements Storage {
     /** Version 1 differs from version 2 only in having no {@code FORMAT} file. */
     private static final DataDirectory.Formats FORMATS =
             new DataDirectory.Formats(
-                    FileStorageProvider.NAME, List.of(directory -> {}), FileStorage::unmarked);
+                    FileStorageProvider.NAME, List.of(directory -> {}), FileStorage::detectVersion);
 
     private final DataDirectory directory;
     private final Fuse fuse;
@@ -59,7 +59,7 @@ final class FileStorage implements Storage {
         this.regions = regions;
     }
 
-    private static int unmarked(Path directory) throws IOException {
+    private static int detectVersion(Path directory) throws IOException {
         Path log = directory.resolve(LOG);
         if (!Files.isDirectory(log)) {
             return 0;

@@ -155,7 +155,7 @@ final class FrameFile implements AutoCloseable {
         try {
             handle.write(buffer, tail);
         } catch (FileSystemOps.NoSpaceException e) {
-            cutTo(tail);
+            truncateAndSync(tail);
             durable = tail;
             throw e;
         }
@@ -175,11 +175,11 @@ final class FrameFile implements AutoCloseable {
         try {
             writeZeros((end / allocationUnit + 1) * allocationUnit);
         } catch (FileSystemOps.NoSpaceException e) {
-            cutTo(before);
+            truncateAndSync(before);
             try {
                 writeZeros(end); // A small compact frame may still fit.
             } catch (FileSystemOps.NoSpaceException stillFull) {
-                cutTo(before);
+                truncateAndSync(before);
                 throw stillFull;
             }
         }
@@ -198,7 +198,7 @@ final class FrameFile implements AutoCloseable {
      * Truncates and syncs the file, so that parts of a failed write cannot reappear inside a later
      * frame after a crash.
      */
-    private void cutTo(long size) throws IOException {
+    private void truncateAndSync(long size) throws IOException {
         handle.truncate(size);
         handle.force();
         allocated = size;

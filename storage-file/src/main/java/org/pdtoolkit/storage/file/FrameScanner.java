@@ -73,7 +73,7 @@ final class FrameScanner {
                             "a frame header with a wrong checksum",
                             "a valid frame, or zeros left by a torn write");
                 }
-                refuseIfForced(offset + 8, offset);
+                failIfSynced(offset + 8, offset);
                 return new Tail(offset, sequence, chain, true);
             }
             if (frame.sequence() != sequence || frame.chain() != chain) {
@@ -91,9 +91,9 @@ final class FrameScanner {
                     offset + total > size ? null : window.at(offset, Math.toIntExact(total));
             if (whole == null || !intact(whole, frame)) {
                 if (whole != null) {
-                    refuseUnlessTornBody(whole, offset, frame);
+                    failUnlessTornBody(whole, offset, frame);
                 }
-                refuseIfForced(offset + 8, offset);
+                failIfSynced(offset + 8, offset);
                 return new Tail(offset, sequence, chain, true);
             }
             try {
@@ -119,7 +119,7 @@ final class FrameScanner {
                 || head.get(Frame.HEADER - 1) == 0;
     }
 
-    private void refuseUnlessTornBody(ByteBuffer whole, long offset, Frame.Header frame) {
+    private void failUnlessTornBody(ByteBuffer whole, long offset, Frame.Header frame) {
         int end = whole.limit();
         if (whole.get(end - 1) == 0) {
             return;
@@ -145,7 +145,7 @@ final class FrameScanner {
     /**
      * Reports corruption if a later frame shows that offset {@code bad} had already been synced.
      */
-    private void refuseIfForced(long from, long bad) throws IOException {
+    private void failIfSynced(long from, long bad) throws IOException {
         long offset = from;
         while (offset + Frame.HEADER <= size) {
             int want = (int) Math.min(CHUNK / 2, size - offset);

@@ -40,7 +40,7 @@ final class LogSegments {
     static LogSegments open(FileSystemOps fs, Path directory, FileOptions options, LogReplay replay)
             throws IOException {
         fs.createDirectories(directory);
-        FileNames.deleteLeftovers(fs, directory);
+        FileNames.deleteTemporaryFiles(fs, directory);
         LogSegments segments = new LogSegments(fs, directory, options);
         List<Integer> run = segments.lastRun();
         int chain = 0;
@@ -128,7 +128,7 @@ final class LogSegments {
     }
 
     /** Returns whether a new segment should be started before appending a body of {@code bytes}. */
-    boolean wantsRoll(long bytes) {
+    boolean shouldRoll(long bytes) {
         return active.tail() + bytes + Frame.OVERHEAD > options.segmentBytes()
                 && active.sequence() > active.header().firstSequence() + 1;
     }

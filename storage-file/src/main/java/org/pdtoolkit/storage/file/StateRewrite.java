@@ -31,7 +31,7 @@ final class StateRewrite {
     private final Path temporary;
     private final StateImage source;
     private final FrameFile target;
-    private final ArrayDeque<Commit> behind = new ArrayDeque<>();
+    private final ArrayDeque<Commit> pendingCommits = new ArrayDeque<>();
 
     private int space;
     private Iterator<Pair> pairs;
@@ -74,7 +74,7 @@ final class StateRewrite {
 
     /** Queues a batch that was committed after the image was taken. */
     void committed(List<Batch.Write> writes, AppliedState applied) {
-        behind.add(new Commit(List.copyOf(writes), applied));
+        pendingCommits.add(new Commit(List.copyOf(writes), applied));
     }
 
     /**
@@ -86,7 +86,7 @@ final class StateRewrite {
      */
     boolean advance(long bytes) throws IOException {
         long start = target.tail();
-        while (!imageComplete || !behind.isEmpty()) {
+        while (!imageComplete || !pendingCommits.isEmpty()) {
             long left = bytes - (target.tail() - start);
             if (left <= 0) {
                 return false;
@@ -94,7 +94,7 @@ final class StateRewrite {
             if (!imageComplete) {
                 writeImageFrame(Math.min(left, IMAGE_FRAME_BYTES));
             } else {
-                Commit next = behind.poll();
+                Commit next = pendingCommits.poll();
                 appendFrame(target, StateBody.BATCH, next.writes(), next.applied());
             }
             if (target.tail() - forced >= FORCE_EVERY_BYTES) {

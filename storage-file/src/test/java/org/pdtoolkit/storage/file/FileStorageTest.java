@@ -122,7 +122,7 @@ class FileStorageTest {
     }
 
     @Test
-    void theRefusalOfALockedDirectoryNamesTheHolder() {
+    void lockErrorNamesTheHolder() {
         try (Storage storage = open()) {
             StorageException refusal = assertThrows(StorageException.Locked.class, this::open);
             String pid = Long.toString(ProcessHandle.current().pid());
@@ -225,7 +225,7 @@ class FileStorageTest {
     }
 
     @Test
-    void aNewerFormatIsRefusedByItsNumber() throws IOException {
+    void newerFormatVersionIsRejected() throws IOException {
         writeLog(1);
         Path segment = files("log").get(0);
         byte[] header = new byte[FileHeader.BYTES];
@@ -261,7 +261,7 @@ class FileStorageTest {
     }
 
     @Test
-    void aTornLastWriteIsCutAndTheLogGoesOn() throws IOException {
+    void tornTailIsTruncatedAndAppendsContinue() throws IOException {
         writeLog(3);
         Path segment = files("log").get(0);
         long end = endOfData(segment);
@@ -295,7 +295,7 @@ class FileStorageTest {
     }
 
     @Test
-    void aSegmentInThePlaceOfAnotherIsFound() throws IOException {
+    void misplacedSegmentIsDetected() throws IOException {
         writeLog(200);
         List<Path> segments = files("log");
         Files.write(segments.get(2), Files.readAllBytes(segments.get(1)));

@@ -79,7 +79,7 @@ class FormatTest {
     }
 
     @Test
-    void aDirectoryOfVersion1IsBroughtToThePresentOne() throws Exception {
+    void version1IsMigratedToTheCurrentFormat() throws Exception {
         SimulatedDisk disk = diskOf(1);
         for (int i = 0; i < 2; i++) {
             try (Storage storage = open(disk)) {
@@ -91,7 +91,7 @@ class FormatTest {
     }
 
     @Test
-    void aCutAtAnyStepOfAMigrationDoesNoHarm() throws Exception {
+    void migrationSurvivesPowerLossAtAnyStep() throws Exception {
         SimulatedDisk whole = diskOf(1);
         open(whole).close();
         assertTrue(whole.steps() > 3, "a migration has steps");

@@ -22,7 +22,7 @@ import org.pdtoolkit.storage.tck.StorageKit;
  */
 class PlantedFaultsTest {
     /** A forwarding file system whose subclasses inject bugs by overriding methods. */
-    private static class Cheating implements FileSystemOps {
+    private static class FaultyFileSystem implements FileSystemOps {
         private final FileSystemOps real = new DiskFileSystem();
 
         @Override
@@ -66,14 +66,14 @@ class PlantedFaultsTest {
         }
 
         Handle handle(Path file, Handle handle) {
-            return new CheatingHandle(handle);
+            return new FaultyHandle(handle);
         }
     }
 
-    private static class CheatingHandle implements FileSystemOps.Handle {
+    private static class FaultyHandle implements FileSystemOps.Handle {
         final FileSystemOps.Handle real;
 
-        CheatingHandle(FileSystemOps.Handle real) {
+        FaultyHandle(FileSystemOps.Handle real) {
             this.real = real;
         }
 
@@ -113,10 +113,10 @@ class PlantedFaultsTest {
     }
 
     private static FileSystemOps noForceIn(String directory) {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             Handle handle(Path file, Handle handle) {
-                return new CheatingHandle(handle) {
+                return new FaultyHandle(handle) {
                     @Override
                     public void force() throws IOException {
                         if (!in(file, directory)) {
@@ -129,7 +129,7 @@ class PlantedFaultsTest {
     }
 
     private static FileSystemOps noDirectorySyncIn(String directory) {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             public void syncDirectory(Path path) throws IOException {
                 if (!path.endsWith(directory)) {
@@ -141,10 +141,10 @@ class PlantedFaultsTest {
 
     /** Returns a file system that syncs before each write instead of after it. */
     private static FileSystemOps forceBeforeWrite() {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             Handle handle(Path file, Handle handle) {
-                return new CheatingHandle(handle) {
+                return new FaultyHandle(handle) {
                     @Override
                     public void write(ByteBuffer source, long position) throws IOException {
                         real.force();
@@ -161,10 +161,10 @@ class PlantedFaultsTest {
     }
 
     private static FileSystemOps forceErrorsIgnored() {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             Handle handle(Path file, Handle handle) {
-                return new CheatingHandle(handle) {
+                return new FaultyHandle(handle) {
                     @Override
                     public void force() {
                         try {
@@ -179,10 +179,10 @@ class PlantedFaultsTest {
     }
 
     private static FileSystemOps updateInPlace() {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             Handle handle(Path file, Handle handle) {
-                return new CheatingHandle(handle) {
+                return new FaultyHandle(handle) {
                     @Override
                     public void write(ByteBuffer source, long position) throws IOException {
                         // Write garbage first, as an interrupted in-place update would.
@@ -200,10 +200,10 @@ class PlantedFaultsTest {
     }
 
     private static FileSystemOps tornTailKept() {
-        return new Cheating() {
+        return new FaultyFileSystem() {
             @Override
             Handle handle(Path file, Handle handle) {
-                return new CheatingHandle(handle) {
+                return new FaultyHandle(handle) {
                     @Override
                     public void truncate(long size) {
                         // Injected bug: the torn tail is not truncated.

@@ -117,7 +117,7 @@ final class BlockFile implements AutoCloseable {
             }
             journalChannel =
                     opener.open(journalPath, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            JournalScan.Found found = JournalScan.scan(journalPath, journalChannel, salt);
+            JournalScan.Result found = JournalScan.scan(journalPath, journalChannel, salt);
             Journal journal = new Journal(journalPath, journalChannel, salt, journalBytes, found);
             BlockFile opened =
                     new BlockFile(
@@ -126,7 +126,7 @@ final class BlockFile implements AutoCloseable {
                             journal,
                             salt,
                             (int) (journalBytes * HELD_FACTOR / BLOCK));
-            opened.apply(found);
+            opened.replayJournal(found);
             if (!found.batches().isEmpty()) {
                 journalChannel.force(false); // The journal may be only in the page cache.
             }
@@ -195,7 +195,7 @@ final class BlockFile implements AutoCloseable {
         return header.getLong(12);
     }
 
-    private void apply(JournalScan.Found found) throws IOException {
+    private void replayJournal(JournalScan.Result found) throws IOException {
         long blocksInPlace = Math.max(0, channel.size() - HEADER) / SLOT;
         length = blocksInPlace;
         if (found.round() == 0 && blocksInPlace > 0) {
@@ -290,14 +290,14 @@ final class BlockFile implements AutoCloseable {
         if (position < 0 || until > length()) {
             throw Fuse.corrupt(
                     path,
-                    placeOf(length),
+                    offsetOf(length),
                     "the end of the file",
                     bytes + " bytes of content at " + position);
         }
         ByteBuffer target = ByteBuffer.allocate(bytes);
         long last = (until - 1) / BLOCK;
         for (long number = position / BLOCK; number <= last; ) {
-            byte[] held = held(number);
+            byte[] held = inMemoryBlock(number);
             if (held != null) {
                 copy(held, 0, number, position, target);
                 number++;
@@ -305,17 +305,17 @@ final class BlockFile implements AutoCloseable {
                 int count = 1;
                 while (count < RUN_BLOCKS_MAX
                         && number + count <= last
-                        && held(number + count) == null) {
+                        && inMemoryBlock(number + count) == null) {
                     count++;
                 }
-                readPlaces(number, count, position, target);
+                readFromDisk(number, count, position, target);
                 number += count;
             }
         }
         return target.rewind();
     }
 
-    private byte[] held(long number) {
+    private byte[] inMemoryBlock(long number) {
         byte[] block = pending.get(number);
         return block != null ? block : journaled.get(number);
     }
@@ -333,12 +333,12 @@ final class BlockFile implements AutoCloseable {
                 (int) (end - start));
     }
 
-    private void readPlaces(long number, int count, long position, ByteBuffer target)
+    private void readFromDisk(long number, int count, long position, ByteBuffer target)
             throws IOException {
         ByteBuffer raw = ByteBuffer.allocate(count * SLOT);
-        readFully(channel, raw, placeOf(number));
+        readFully(channel, raw, offsetOf(number));
         for (int i = 0; i < count; i++) {
-            if (isSound(raw, i, number + i)) {
+            if (isValid(raw, i, number + i)) {
                 copy(raw.array(), i * SLOT, number + i, position, target);
             } else {
                 copy(readAgain(number + i), 0, number + i, position, target);
@@ -346,7 +346,7 @@ final class BlockFile implements AutoCloseable {
         }
     }
 
-    private boolean isSound(ByteBuffer raw, int index, long number) {
+    private boolean isValid(ByteBuffer raw, int index, long number) {
         int at = index * SLOT;
         return raw.position() >= at + SLOT
                 && raw.getInt(at + BLOCK) == crc(number, raw.array(), at);
@@ -357,16 +357,16 @@ final class BlockFile implements AutoCloseable {
      * checkpoint that was writing the block.
      */
     private synchronized byte[] readAgain(long number) throws IOException {
-        byte[] held = held(number);
+        byte[] held = inMemoryBlock(number);
         if (held != null) {
             return held;
         }
         ByteBuffer raw = ByteBuffer.allocate(SLOT);
-        readFully(channel, raw, placeOf(number));
-        if (!isSound(raw, 0, number)) {
+        readFully(channel, raw, offsetOf(number));
+        if (!isValid(raw, 0, number)) {
             throw Fuse.corrupt(
                     path,
-                    placeOf(number),
+                    offsetOf(number),
                     raw.hasRemaining()
                             ? "the end of the file"
                             : "block " + number + " with a wrong checksum",
@@ -375,7 +375,7 @@ final class BlockFile implements AutoCloseable {
         return raw.array();
     }
 
-    private static long placeOf(long number) {
+    private static long offsetOf(long number) {
         return HEADER + number * SLOT;
     }
 
@@ -419,9 +419,9 @@ final class BlockFile implements AutoCloseable {
             return;
         }
         synchronized (this) {
-            writePlaces(new TreeMap<>(journaled));
-            if (channel.size() > placeOf(durableLength)) {
-                channel.truncate(placeOf(durableLength));
+            writeInPlace(new TreeMap<>(journaled));
+            if (channel.size() > offsetOf(durableLength)) {
+                channel.truncate(offsetOf(durableLength));
             }
             channel.force(false);
             journaled.clear();
@@ -430,14 +430,14 @@ final class BlockFile implements AutoCloseable {
         fileBytes = channel.size() + journal.allocated();
     }
 
-    private void writePlaces(TreeMap<Long, byte[]> blocks) throws IOException {
+    private void writeInPlace(TreeMap<Long, byte[]> blocks) throws IOException {
         ByteBuffer run = ByteBuffer.allocate(Math.min(blocks.size(), RUN_BLOCKS_MAX) * SLOT);
         long start = 0;
         long next = 0;
         for (Map.Entry<Long, byte[]> entry : blocks.entrySet()) {
             long number = entry.getKey();
             if (run.position() > 0 && (number != next || !run.hasRemaining())) {
-                writeFully(channel, run.flip(), placeOf(start));
+                writeFully(channel, run.flip(), offsetOf(start));
                 run.clear();
             }
             if (run.position() == 0) {
@@ -447,7 +447,7 @@ final class BlockFile implements AutoCloseable {
             next = number + 1;
         }
         if (run.position() > 0) {
-            writeFully(channel, run.flip(), placeOf(start));
+            writeFully(channel, run.flip(), offsetOf(start));
         }
     }
 

@@ -73,7 +73,7 @@ final class H2LogStore implements LogStore {
         this.fuse = fuse;
     }
 
-    static H2LogStore open(Path path, Setup setup, long cacheBytes) {
+    static H2LogStore open(Path path, StoreContext setup, long cacheBytes) {
         return VersionedStore.open(
                 path,
                 setup,
@@ -140,13 +140,13 @@ final class H2LogStore implements LogStore {
             return log.baseTerm();
         }
         try {
-            return present(index, entries.get(index)).term();
+            return requireEntry(index, entries.get(index)).term();
         } catch (RuntimeException e) {
             throw store.translate("read", e);
         }
     }
 
-    private EntryType.Entry present(long index, EntryType.Entry entry) {
+    private EntryType.Entry requireEntry(long index, EntryType.Entry entry) {
         if (entry == null) {
             throw Fuse.corrupt(store.path(), BlockFile.HEADER, "no entry", "entry " + index);
         }
@@ -163,7 +163,7 @@ final class H2LogStore implements LogStore {
             Cursor<Long, EntryType.Entry> cursor = entries.cursor(from);
             for (long i = from; i < until && bytes <= bytesMax; i++) {
                 boolean there = cursor.hasNext() && cursor.next() == i;
-                LogRecord entry = present(i, there ? cursor.getValue() : null).at(i);
+                LogRecord entry = requireEntry(i, there ? cursor.getValue() : null).at(i);
                 read.add(entry);
                 bytes += entry.data().size();
             }
@@ -222,7 +222,7 @@ final class H2LogStore implements LogStore {
             load();
             throw e;
         } catch (RuntimeException e) {
-            throw store.broken("write", e);
+            throw store.translateWriteFailure("write", e);
         }
         log = next;
         last = newLast;

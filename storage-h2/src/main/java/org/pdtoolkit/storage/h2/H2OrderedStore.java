@@ -57,7 +57,7 @@ final class H2OrderedStore implements OrderedStore {
         this.records = store.map("state", LongDataType.INSTANCE, BytesType.INSTANCE);
     }
 
-    static H2OrderedStore open(Path path, Setup setup) {
+    static H2OrderedStore open(Path path, StoreContext setup) {
         return VersionedStore.open(
                 path,
                 setup,
@@ -149,7 +149,7 @@ final class H2OrderedStore implements OrderedStore {
     public void commit(Batch batch, AppliedState applied) {
         fuse.check();
         Contract.requireForward(image.applied(), applied);
-        if (store.wantsSave()) {
+        if (store.shouldSave()) {
             save(); // Save first, so that a full disk rejects the whole batch.
         }
         try {
@@ -163,7 +163,7 @@ final class H2OrderedStore implements OrderedStore {
             }
             records.put(RECORD, encode(applied, generation));
         } catch (RuntimeException e) {
-            throw store.broken("commit", e);
+            throw store.translateWriteFailure("commit", e);
         }
         publish(applied);
     }
@@ -197,7 +197,7 @@ final class H2OrderedStore implements OrderedStore {
                 Batch.Write write = writes.next();
                 Contract.requireReplacement(write);
                 filled.get(write.space()).put(write.key(), write.value());
-                if (store.wantsSave()) {
+                if (store.shouldSave()) {
                     save();
                 }
             }
@@ -205,7 +205,7 @@ final class H2OrderedStore implements OrderedStore {
             store.save();
             done = true;
         } catch (MVStoreException e) {
-            throw store.broken("replace", e);
+            throw store.translateWriteFailure("replace", e);
         } finally {
             if (!done && !fuse.blown()) {
                 records.put(RECORD, encode(image.applied(), generation));

@@ -51,7 +51,7 @@ final class H2SnapshotStore implements SnapshotStore {
         this.parts = store.map("parts", BytesType.INSTANCE, BytesType.INSTANCE);
     }
 
-    static H2SnapshotStore open(Path path, Setup setup, long cacheBytes) {
+    static H2SnapshotStore open(Path path, StoreContext setup, long cacheBytes) {
         return VersionedStore.open(
                 path,
                 setup,
@@ -169,7 +169,7 @@ final class H2SnapshotStore implements SnapshotStore {
             published.putAll(removed);
             throw e;
         } catch (RuntimeException e) {
-            throw store.broken("delete", e);
+            throw store.translateWriteFailure("delete", e);
         }
     }
 
@@ -225,11 +225,11 @@ final class H2SnapshotStore implements SnapshotStore {
                     count++;
                     bytes += filled;
                     filled = 0;
-                    if (store.wantsSave()) {
+                    if (store.shouldSave()) {
                         store.save();
                     }
                 } catch (RuntimeException e) {
-                    throw store.broken("write", e);
+                    throw store.translateWriteFailure("write", e);
                 }
             }
         }
@@ -264,7 +264,7 @@ final class H2SnapshotStore implements SnapshotStore {
                     close();
                     throw e;
                 } catch (RuntimeException e) {
-                    throw store.broken("publish", e);
+                    throw store.translateWriteFailure("publish", e);
                 }
                 done();
                 return new SnapshotId(index, term, bytes);
@@ -292,7 +292,7 @@ final class H2SnapshotStore implements SnapshotStore {
                 try {
                     removeParts(serial);
                 } catch (RuntimeException e) {
-                    throw store.broken("discard", e);
+                    throw store.translateWriteFailure("discard", e);
                 }
             }
         }

@@ -76,7 +76,7 @@ final class H2Storage implements Storage {
         DataDirectory directory = DataDirectory.open(path, FORMATS);
         H2Storage storage = null;
         try {
-            storage = openLocked(directory, new Setup(options, opener, new Fuse()));
+            storage = openLocked(directory, new StoreContext(options, opener, new Fuse()));
             return storage;
         } finally {
             if (storage == null) {
@@ -85,7 +85,7 @@ final class H2Storage implements Storage {
         }
     }
 
-    private static H2Storage openLocked(DataDirectory directory, Setup setup) {
+    private static H2Storage openLocked(DataDirectory directory, StoreContext setup) {
         Path path = directory.path();
         long smallCache =
                 Math.max(CACHE_UNIT, Math.min(SMALL_CACHE_MAX, setup.options().cacheBytes() / 4));

@@ -58,7 +58,7 @@ final class Journal implements AutoCloseable {
      * @param found the result of scanning the file with {@link JournalScan}
      * @param bytes maximum size of a round
      */
-    Journal(Path path, FileChannel channel, long salt, long bytes, JournalScan.Found found)
+    Journal(Path path, FileChannel channel, long salt, long bytes, JournalScan.Result found)
             throws IOException {
         this.path = path;
         this.channel = channel;

@@ -28,7 +28,7 @@ final class JournalScan {
      * @param tail file offset for the next batch
      * @param torn whether there is a torn batch at {@code tail}
      */
-    record Found(List<ByteBuffer> batches, long round, long lastNumber, long tail, boolean torn) {}
+    record Result(List<ByteBuffer> batches, long round, long lastNumber, long tail, boolean torn) {}
 
     private enum Kind {
         /** The sector is all zeros or beyond the end of the file. */
@@ -54,13 +54,13 @@ final class JournalScan {
         this.kinds = new Kind[sectors];
     }
 
-    static Found scan(Path path, FileChannel channel, long salt) throws IOException {
+    static Result scan(Path path, FileChannel channel, long salt) throws IOException {
         byte[] bytes = new byte[Math.toIntExact(channel.size())];
         BlockFile.readFully(channel, ByteBuffer.wrap(bytes), 0);
         return new JournalScan(path, salt, bytes).run();
     }
 
-    private Found run() {
+    private Result run() {
         for (int i = 0; i < sectors; i++) {
             kinds[i] = classify(i);
             if (kinds[i] == Kind.VALID) {
@@ -82,8 +82,8 @@ final class JournalScan {
                         "batch " + expected);
             }
             int count = countOf(next);
-            if (!isWhole(at, count, expected)) {
-                return new Found(batches, round, lastNumber, at * (long) Journal.SECTOR, true);
+            if (!isComplete(at, count, expected)) {
+                return new Result(batches, round, lastNumber, at * (long) Journal.SECTOR, true);
             }
             batches.add(payload(at, count));
             at += count;
@@ -147,7 +147,7 @@ final class JournalScan {
         return -1;
     }
 
-    private boolean isWhole(int at, int count, long number) {
+    private boolean isComplete(int at, int count, long number) {
         int broken = -1;
         boolean old = false;
         for (int i = 0; i < count; i++) {
@@ -180,7 +180,7 @@ final class JournalScan {
      * Ends the scan at sector {@code at}. The next batch may have been torn before any of its
      * sectors was complete.
      */
-    private Found end(int at) {
+    private Result end(int at) {
         boolean first = at < sectors && kinds[at] == Kind.BROKEN;
         boolean second = at + 1 < sectors && kinds[at + 1] == Kind.BROKEN;
         if (first && second) {
@@ -191,7 +191,7 @@ final class JournalScan {
                     "a valid batch, zeros, or sectors of an earlier round");
         }
         long tail = at * (long) Journal.SECTOR;
-        return new Found(batches, round, lastNumber, tail, first || second);
+        return new Result(batches, round, lastNumber, tail, first || second);
     }
 
     private ByteBuffer payload(int at, int count) {

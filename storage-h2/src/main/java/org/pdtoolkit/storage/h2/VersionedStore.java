@@ -46,10 +46,10 @@ final class VersionedStore {
     private final Fuse fuse;
     private BlockStore blocks;
     private MVStore store;
-    private long writtenAtLook;
+    private long writtenAtLastCheck;
     private volatile long liveBytes;
 
-    private VersionedStore(BlockFile file, Setup setup, long cacheBytes) {
+    private VersionedStore(BlockFile file, StoreContext setup, long cacheBytes) {
         this.file = file;
         this.options = setup.options();
         this.cacheBytes = cacheBytes;
@@ -63,12 +63,13 @@ final class VersionedStore {
      * @throws StorageException if the file is corrupt or incompatible, the disk is full, or I/O
      *     fails
      */
-    static <T> T open(Path path, Setup setup, long cacheBytes, Function<VersionedStore, T> loader) {
+    static <T> T open(
+            Path path, StoreContext setup, long cacheBytes, Function<VersionedStore, T> loader) {
         BlockFile file;
         try {
             file = BlockFile.open(path, setup.options().journalBytes(), setup.opener());
         } catch (IOException e) {
-            throw sorted(path, "opening", e, setup.fuse());
+            throw classify(path, "opening", e, setup.fuse());
         }
         VersionedStore opened = new VersionedStore(file, setup, cacheBytes);
         boolean ready = false;
@@ -105,7 +106,7 @@ final class VersionedStore {
         }
         blocks.requireCleanStart();
         store.setVersionsToKeep(0);
-        writtenAtLook = 0;
+        writtenAtLastCheck = 0;
         liveBytes = measureLive();
     }
 
@@ -128,7 +129,7 @@ final class VersionedStore {
     }
 
     /** Returns whether the caller should save before making more changes. */
-    boolean wantsSave() {
+    boolean shouldSave() {
         return unsavedBytes() > options.journalBytes() / 2 || file.pendingBytes() > 0;
     }
 
@@ -148,9 +149,9 @@ final class VersionedStore {
             file.force();
             collectGarbage();
         } catch (IOException e) {
-            throw sorted(file.path(), "write", e, fuse);
+            throw classify(file.path(), "write", e, fuse);
         } catch (RuntimeException e) {
-            throw broken("saving", e);
+            throw translateWriteFailure("saving", e);
         }
     }
 
@@ -159,7 +160,7 @@ final class VersionedStore {
      * regardless of the outcome.
      */
     private void collectGarbage() throws IOException {
-        long since = blocks.bytesWritten() - writtenAtLook;
+        long since = blocks.bytesWritten() - writtenAtLastCheck;
         if (since < options.compactBytes() / SLICES) {
             return;
         }
@@ -168,7 +169,7 @@ final class VersionedStore {
             rewrite((int) Math.min(since * SLICE_FACTOR, options.journalBytes()));
             liveBytes = measureLive();
         }
-        writtenAtLook = blocks.bytesWritten();
+        writtenAtLastCheck = blocks.bytesWritten();
     }
 
     /**
@@ -183,12 +184,12 @@ final class VersionedStore {
             long live = measureLive();
             boolean more = rewrite((int) Math.min(bytes, options.journalBytes()));
             liveBytes = measureLive();
-            writtenAtLook = blocks.bytesWritten();
+            writtenAtLastCheck = blocks.bytesWritten();
             return more && (file.length() < length || liveBytes > live);
         } catch (IOException e) {
-            throw sorted(file.path(), "write", e, fuse);
+            throw classify(file.path(), "write", e, fuse);
         } catch (RuntimeException e) {
-            throw broken("collecting garbage", e);
+            throw translateWriteFailure("collecting garbage", e);
         }
     }
 
@@ -225,7 +226,7 @@ final class VersionedStore {
             file.discard();
             start();
         } catch (RuntimeException e) {
-            throw broken("rolling back", e);
+            throw translateWriteFailure("rolling back", e);
         }
     }
 
@@ -300,7 +301,7 @@ final class VersionedStore {
      * Like {@link #translate}, but for a change that may be partly applied: unless the disk is
      * merely full, also makes all later calls fail.
      */
-    RuntimeException broken(String action, RuntimeException e) {
+    RuntimeException translateWriteFailure(String action, RuntimeException e) {
         RuntimeException translated = translate(action, e);
         if (!(translated instanceof StorageException.Full) && !fuse.blown()) {
             StorageException stop = fuse.fail(action, file.path(), new IOException(translated));
@@ -309,7 +310,7 @@ final class VersionedStore {
         return translated;
     }
 
-    private static StorageException sorted(Path path, String action, IOException e, Fuse fuse) {
+    private static StorageException classify(Path path, String action, IOException e, Fuse fuse) {
         return DurableFiles.isOutOfSpace(path, 0, e)
                 ? Fuse.full(path, e)
                 : fuse.fail(action, path, e);

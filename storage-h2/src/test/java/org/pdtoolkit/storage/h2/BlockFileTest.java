@@ -47,7 +47,7 @@ class BlockFileTest {
     }
 
     @Test
-    void blocksOfEveryPatternOfZerosComeBack() throws IOException {
+    void blocksWithAnyPatternOfZerosRoundTrip() throws IOException {
         byte[] all = new byte[8 * BLOCK];
         all[BLOCK] = 1; // the first byte of block 1
         all[3 * BLOCK - 1] = 2; // the last byte of block 2
@@ -73,7 +73,7 @@ class BlockFileTest {
     }
 
     @Test
-    void whatWasNotForcedIsForgottenAsAWhole() throws IOException {
+    void unsyncedWritesAreDiscardedTogether() throws IOException {
         byte[] old = content(1, 3);
         try (BlockFile file = open(disk)) {
             write(file, 0, old);
@@ -92,7 +92,7 @@ class BlockFileTest {
     }
 
     @Test
-    void aFileThatWasCutShorterStaysSo() throws IOException {
+    void truncationIsDurable() throws IOException {
         try (BlockFile file = open(disk)) {
             write(file, 0, content(1, 6));
             file.force();
@@ -108,7 +108,7 @@ class BlockFileTest {
     }
 
     @Test
-    void noRoomLeavesWhatWaitsForTheNextForce() throws IOException {
+    void fullDiskKeepsWritesPending() throws IOException {
         byte[] content = content(1, 10);
         try (BlockFile file = open(disk)) {
             disk.fullFrom(0);
@@ -145,7 +145,7 @@ class BlockFileTest {
     }
 
     @Test
-    void aBlockInThePlaceOfAnotherIsFound() throws IOException {
+    void misplacedBlockIsDetected() throws IOException {
         try (BlockFile file = open(disk)) {
             write(file, 0, content(1, 3));
             file.force();

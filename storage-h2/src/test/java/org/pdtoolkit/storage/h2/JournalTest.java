@@ -38,7 +38,7 @@ class JournalTest {
                         StandardOpenOption.WRITE);
     }
 
-    private JournalScan.Found scan() throws IOException {
+    private JournalScan.Result scan() throws IOException {
         return JournalScan.scan(path, channel, SALT);
     }
 
@@ -119,7 +119,8 @@ class JournalTest {
                     # a sector in the place of another
                     6         | copy of 5  | damage at 6
                     """)
-    void whatIsFound(String sectors, String become, String expected) throws IOException {
+    void scanClassifiesAlteredSectors(String sectors, String become, String expected)
+            throws IOException {
         List<byte[]> older = new ArrayList<>();
         Journal journal = open();
         writeOlderRound(journal);
@@ -154,7 +155,7 @@ class JournalTest {
 
     private String outcome() throws IOException {
         try {
-            JournalScan.Found found = scan();
+            JournalScan.Result found = scan();
             List<String> words = new ArrayList<>();
             found.batches().forEach(batch -> words.add(text(batch)));
             if (found.torn()) {
@@ -169,13 +170,13 @@ class JournalTest {
     }
 
     @Test
-    void aNewJournalHoldsNothingAndWantsARound() throws IOException {
+    void newJournalIsEmptyAndNeedsARound() throws IOException {
         assertEquals("", outcome());
         assertTrue(!open().hasRoomFor(1));
     }
 
     @Test
-    void aTornMarkLeavesNothingThatCounts() throws IOException {
+    void tornMarkYieldsNoBatches() throws IOException {
         writeTwoRounds();
         byte[] second = sector(1);
         open().startRound(batch("next mark", 2));
@@ -197,7 +198,7 @@ class JournalTest {
     }
 
     @Test
-    void batchesGoOnWhereTheyEnded() throws IOException {
+    void appendsResumeAtTheTail() throws IOException {
         writeTwoRounds();
         Journal journal = open();
         assertTrue(journal.hasRoomFor(7 * Journal.PAYLOAD));

@@ -77,7 +77,7 @@ final class AuthRecords {
         TreeMap<String, List<Permission>> roles = new TreeMap<>();
         each(view, ROLES, (name, reader) -> roles.put(name, readRole(reader)));
         try {
-            ByteReader reader = opened(switches);
+            ByteReader reader = openRecord(switches);
             boolean enabled = readFlag(reader);
             long revision = reader.readVarint();
             reader.expectEnd();
@@ -94,7 +94,7 @@ final class AuthRecords {
             OrderedStore.Pair pair = records.next();
             byte[] key = pair.key().toArray();
             try {
-                ByteReader reader = opened(pair.value());
+                ByteReader reader = openRecord(pair.value());
                 read.accept(Bytes.copyOf(key, prefix.size(), key.length).toUtf8(), reader);
                 reader.expectEnd();
             } catch (IllegalArgumentException e) {
@@ -136,7 +136,7 @@ final class AuthRecords {
         return new ByteWriter(64).writeByte(FORMAT);
     }
 
-    private static ByteReader opened(Bytes record) {
+    private static ByteReader openRecord(Bytes record) {
         ByteReader reader = new ByteReader(record);
         int format = reader.readByte();
         if (format != FORMAT) {

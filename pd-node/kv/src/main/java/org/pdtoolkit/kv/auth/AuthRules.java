@@ -50,26 +50,26 @@ final class AuthRules {
             return state;
         }
         User root = state.userMap().get(AuthView.ROOT);
-        refuseIf(root == null, KvError.ROOT_USER_MISSING);
-        refuseIf(!root.roles().contains(AuthView.ROOT), KvError.ROOT_ROLE_MISSING);
+        rejectIf(root == null, KvError.ROOT_USER_MISSING);
+        rejectIf(!root.roles().contains(AuthView.ROOT), KvError.ROOT_ROLE_MISSING);
         return state.withEnabled(true);
     }
 
     private static AuthState login(AuthState state, AuthChange.Login login) {
-        refuseIf(!state.enabled(), KvError.AUTH_NOT_ENABLED);
-        refuseIf(state.revision() != login.checkedRevision(), KvError.AUTH_OLD_REVISION);
+        rejectIf(!state.enabled(), KvError.AUTH_NOT_ENABLED);
+        rejectIf(state.revision() != login.checkedRevision(), KvError.AUTH_OLD_REVISION);
         return state;
     }
 
     private static AuthState addUser(AuthState state, AuthChange.UserAdd add) {
-        refuseIf(add.user().isEmpty(), KvError.USER_EMPTY);
-        refuseIf(state.userMap().containsKey(add.user()), KvError.USER_EXISTS);
+        rejectIf(add.user().isEmpty(), KvError.USER_EMPTY);
+        rejectIf(state.userMap().containsKey(add.user()), KvError.USER_EXISTS);
         return state.withUser(
                 new User(add.user(), add.passwordHash(), List.of(), add.noPassword()));
     }
 
     private static AuthState deleteUser(AuthState state, String name) {
-        refuseIf(state.enabled() && name.equals(AuthView.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
+        rejectIf(state.enabled() && name.equals(AuthView.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         existing(state, name);
         return state.withoutUser(name);
     }
@@ -83,7 +83,7 @@ final class AuthRules {
     private static AuthState grantRole(AuthState state, AuthChange.UserGrantRole grant) {
         User user = existing(state, grant.user());
         String role = grant.role();
-        refuseIf(
+        rejectIf(
                 !role.equals(AuthView.ROOT) && !state.roleMap().containsKey(role),
                 KvError.ROLE_NOT_FOUND);
         if (user.roles().contains(role)) {
@@ -96,24 +96,24 @@ final class AuthRules {
     }
 
     private static AuthState revokeRole(AuthState state, AuthChange.UserRevokeRole revoke) {
-        refuseIf(
+        rejectIf(
                 state.enabled()
                         && revoke.user().equals(AuthView.ROOT)
                         && revoke.role().equals(AuthView.ROOT),
                 KvError.INVALID_AUTH_MANAGEMENT);
         User user = existing(state, revoke.user());
-        refuseIf(!user.roles().contains(revoke.role()), KvError.ROLE_NOT_GRANTED);
+        rejectIf(!user.roles().contains(revoke.role()), KvError.ROLE_NOT_GRANTED);
         return state.withUser(AuthState.without(user, revoke.role()));
     }
 
     private static AuthState addRole(AuthState state, String role) {
-        refuseIf(role.isEmpty(), KvError.ROLE_EMPTY);
-        refuseIf(state.roleMap().containsKey(role), KvError.ROLE_EXISTS);
+        rejectIf(role.isEmpty(), KvError.ROLE_EMPTY);
+        rejectIf(state.roleMap().containsKey(role), KvError.ROLE_EXISTS);
         return state.withRole(role, List.of());
     }
 
     private static AuthState deleteRole(AuthState state, String role) {
-        refuseIf(state.enabled() && role.equals(AuthView.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
+        rejectIf(state.enabled() && role.equals(AuthView.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         permissions(state, role);
         return state.withoutRole(role);
     }
@@ -125,7 +125,7 @@ final class AuthRules {
                 !range.isSingle()
                         && !range.isOpenEnded()
                         && range.key().compareTo(range.end()) >= 0;
-        refuseIf(range.key().isEmpty() || inverted, KvError.INVALID_AUTH_MANAGEMENT);
+        rejectIf(range.key().isEmpty() || inverted, KvError.INVALID_AUTH_MANAGEMENT);
         List<Permission> permissions = new ArrayList<>(permissions(state, grant.role()));
         permissions.removeIf(old -> old.range().equals(range));
         permissions.add(given);
@@ -136,23 +136,23 @@ final class AuthRules {
     private static AuthState revoke(AuthState state, AuthChange.RoleRevoke revoke) {
         List<Permission> permissions = new ArrayList<>(permissions(state, revoke.role()));
         boolean removed = permissions.removeIf(old -> old.range().equals(revoke.range()));
-        refuseIf(!removed, KvError.PERMISSION_NOT_GRANTED);
+        rejectIf(!removed, KvError.PERMISSION_NOT_GRANTED);
         return state.withRole(revoke.role(), permissions);
     }
 
     private static User existing(AuthState state, String name) {
         User user = state.userMap().get(name);
-        refuseIf(user == null, KvError.USER_NOT_FOUND);
+        rejectIf(user == null, KvError.USER_NOT_FOUND);
         return user;
     }
 
     private static List<Permission> permissions(AuthState state, String role) {
         List<Permission> permissions = state.roleMap().get(role);
-        refuseIf(permissions == null, KvError.ROLE_NOT_FOUND);
+        rejectIf(permissions == null, KvError.ROLE_NOT_FOUND);
         return permissions;
     }
 
-    private static void refuseIf(boolean bad, KvError error) {
+    private static void rejectIf(boolean bad, KvError error) {
         if (bad) {
             throw new KvException(error);
         }

@@ -113,7 +113,7 @@ public final class AuthState implements AuthView {
      *
      * @throws KvException AUTH_OLD_REVISION
      */
-    void requirePresent(Caller caller) {
+    void requireCurrentRevision(Caller caller) {
         if (enabled && caller.authRevision() < revision) {
             throw new KvException(KvError.AUTH_OLD_REVISION);
         }
@@ -123,7 +123,7 @@ public final class AuthState implements AuthView {
      * Returns whether the caller passes every check: auth is disabled or the caller has the root
      * role.
      */
-    boolean isFree(Caller caller) {
+    boolean isUnrestricted(Caller caller) {
         return !enabled || (!caller.isAnonymous() && isRoot(users.get(caller.user())));
     }
 
@@ -148,7 +148,7 @@ public final class AuthState implements AuthView {
         if (caller.isAnonymous()) {
             throw new KvException(KvError.USER_EMPTY);
         }
-        requirePresent(caller);
+        requireCurrentRevision(caller);
         User user = users.get(caller.user());
         if (isRoot(user)) {
             return;

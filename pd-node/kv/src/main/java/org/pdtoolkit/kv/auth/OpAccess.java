@@ -65,7 +65,7 @@ public final class OpAccess {
      */
     public void requireLeaseWrite(long lease) {
         state.requireUser(caller);
-        if (!state.isFree(caller)) {
+        if (!state.isUnrestricted(caller)) {
             leaseKeys.apply(lease).forEach(key -> state.requireWrite(caller, KeyRange.single(key)));
         }
     }
@@ -73,7 +73,7 @@ public final class OpAccess {
     /** Checks that the caller may read all keys of the lease. */
     public void requireLeaseRead(long lease) {
         state.requireUser(caller);
-        if (!state.isFree(caller)) {
+        if (!state.isUnrestricted(caller)) {
             leaseKeys.apply(lease).forEach(key -> state.requireRead(caller, KeyRange.single(key)));
         }
     }

@@ -41,7 +41,7 @@ public record MemberUrl(String scheme, String host, int port) {
     }
 
     /** Returns whether {@link #of} can parse the URL. */
-    public static boolean isReadable(String text) {
+    public static boolean isValid(String text) {
         try {
             of(text);
             return true;

@@ -50,7 +50,7 @@ public final class LeaseTable {
     private long originNanos;
 
     /** The time last passed by a caller, relative to the origin. */
-    private long toldNanos;
+    private long lastNowNanos;
 
     /**
      * Starts the timers. Call when this member is leader and has applied all earlier commits. Every
@@ -72,7 +72,7 @@ public final class LeaseTable {
                 Lease earlier = soonest.get(i - EXPIRIES_PER_SECOND_MAX);
                 expiry = Math.max(expiry, after(earlier.expiryNanos, 1));
             }
-            time(lease, expiry);
+            setExpiry(lease, expiry);
         }
     }
 
@@ -90,7 +90,7 @@ public final class LeaseTable {
     /**
      * Extends all timers by the duration of a stall, during which renewals could not be processed.
      */
-    public synchronized void standStill(long nanos) {
+    public synchronized void extendAll(long nanos) {
         originNanos += nanos;
     }
 
@@ -106,12 +106,12 @@ public final class LeaseTable {
      *     member is not leader
      */
     public synchronized long renew(long id, long nowNanos) {
-        long now = tell(nowNanos);
+        long now = advanceClock(nowNanos);
         Lease lease = leases.get(id);
         if (!leading || lease == null || lease.expiryNanos <= now) {
             return 0;
         }
-        time(lease, after(now, lease.ttlSeconds));
+        setExpiry(lease, after(now, lease.ttlSeconds));
         return lease.ttlSeconds;
     }
 
@@ -120,7 +120,7 @@ public final class LeaseTable {
      * three seconds if it still exists. Empty if this member is not leader.
      */
     public synchronized List<Long> expired(long nowNanos, int countMax) {
-        long now = tell(nowNanos);
+        long now = advanceClock(nowNanos);
         List<Long> ids = new ArrayList<>();
         while (ids.size() < countMax && !due.isEmpty() && due.first().dueNanos <= now) {
             Lease lease = due.pollFirst();
@@ -142,7 +142,7 @@ public final class LeaseTable {
         }
         // Some time has passed since the grant, even if the timer starts only now.
         long passed = lease.expiryNanos == Lease.UNTIMED ? 1 : 0;
-        long now = tell(nowNanos) + passed;
+        long now = advanceClock(nowNanos) + passed;
         return leading ? Math.max(0, lease.expiryNanos - now) / SECOND_NANOS : lease.ttlSeconds;
     }
 
@@ -173,7 +173,7 @@ public final class LeaseTable {
                 Comparator.<Lease>comparingLong(
                                 lease ->
                                         lease.expiryNanos == Lease.UNTIMED
-                                                ? after(toldNanos, lease.ttlSeconds)
+                                                ? after(lastNowNanos, lease.ttlSeconds)
                                                 : lease.expiryNanos)
                         .thenComparingLong(lease -> lease.ttlSeconds)
                         .thenComparingLong(lease -> lease.id));
@@ -221,22 +221,22 @@ public final class LeaseTable {
     }
 
     /** Starts the timers of new leases, and returns the time relative to the origin. */
-    private long tell(long nowNanos) {
+    private long advanceClock(long nowNanos) {
         if (!leading) {
             return 0;
         }
         long now = nowNanos - originNanos;
-        toldNanos = now;
+        lastNowNanos = now;
         while (!untimed.isEmpty()) {
             Lease lease = untimed.remove();
             if (leases.get(lease.id) == lease && lease.expiryNanos == Lease.UNTIMED) {
-                time(lease, after(now, lease.ttlSeconds));
+                setExpiry(lease, after(now, lease.ttlSeconds));
             }
         }
         return now;
     }
 
-    private void time(Lease lease, long expiryNanos) {
+    private void setExpiry(Lease lease, long expiryNanos) {
         if (lease.dueNanos != Lease.UNTIMED) {
             due.remove(lease);
         }

@@ -8,10 +8,10 @@ package org.pdtoolkit.kv.machine;
  * @param txnOpsMax maximum number of compares, and of operations per branch, in a transaction
  * @param compactionStepRecords maximum number of history records that compaction deletes per
  *     command; must be the same on all members
- * @param answerBytesMax maximum memory for the response to one read
+ * @param responseBytesMax maximum memory for the response to one read
  */
 public record KvLimits(
-        long leaseTtlSecondsMin, int txnOpsMax, int compactionStepRecords, long answerBytesMax) {
+        long leaseTtlSecondsMin, int txnOpsMax, int compactionStepRecords, long responseBytesMax) {
     public static final KvLimits DEFAULT = new KvLimits(2, 128, 1000);
 
     /** Maximum lease TTL, as in etcd's lessor. */
@@ -27,7 +27,7 @@ public record KvLimits(
                 || leaseTtlSecondsMin > LEASE_TTL_SECONDS_MAX
                 || txnOpsMax < 1
                 || compactionStepRecords < 1
-                || answerBytesMax < 1) {
+                || responseBytesMax < 1) {
             throw new IllegalArgumentException(
                     "KV limits must be positive, and the minimum lease TTL must not"
                             + " exceed the maximum");
@@ -35,7 +35,7 @@ public record KvLimits(
     }
 
     /** Returns a copy with a different response size limit. */
-    public KvLimits withAnswerBytesMax(long bytes) {
+    public KvLimits withResponseBytesMax(long bytes) {
         return new KvLimits(leaseTtlSecondsMin, txnOpsMax, compactionStepRecords, bytes);
     }
 }

@@ -28,8 +28,8 @@ import org.pdtoolkit.kv.mvcc.MvccState;
 import org.pdtoolkit.kv.mvcc.MvccStore;
 import org.pdtoolkit.kv.mvcc.RangeReader;
 import org.pdtoolkit.kv.mvcc.WriteTxn;
-import org.pdtoolkit.kv.txn.Executor;
 import org.pdtoolkit.kv.txn.OpCheck;
+import org.pdtoolkit.kv.txn.OpExecutor;
 import org.pdtoolkit.kv.watch.WatchHub;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -131,17 +131,17 @@ public final class KvMachine {
     private Outcome execute(Staging staging, AppliedState at, Command command) {
         if (command instanceof Command.OnBehalf request) {
             admission.require(request.command(), request.caller());
-            return carryOut(staging, at, request.command());
+            return dispatch(staging, at, request.command());
         }
         admission.require(command, null);
-        return carryOut(staging, at, command);
+        return dispatch(staging, at, command);
     }
 
-    private Outcome carryOut(Staging staging, AppliedState at, Command command) {
+    private Outcome dispatch(Staging staging, AppliedState at, Command command) {
         return switch (command.kind()) {
             case WRITE -> {
                 Op op = ((Command.Write) command).op();
-                yield new Outcome.Done(Executor.execute(staging.txn, op, leases::exists));
+                yield new Outcome.Done(OpExecutor.execute(staging.txn, op, leases::exists));
             }
             case LEASE_GRANT -> grant(staging, (Command.LeaseGrant) command);
             case LEASE_REVOKE -> revoke(staging, (Command.LeaseRevoke) command);
@@ -261,7 +261,7 @@ public final class KvMachine {
      * @throws KvException COMPACTED, FUTURE_REVISION, ANSWER_TOO_LARGE
      */
     public OpResult.Range range(Op.Range range) {
-        return mvcc.read(view -> RangeReader.read(view.limit(limits.answerBytesMax()), range));
+        return mvcc.read(view -> RangeReader.read(view.limit(limits.responseBytesMax()), range));
     }
 
     /**
@@ -272,7 +272,7 @@ public final class KvMachine {
      * @throws IllegalArgumentException if {@code txn} is not read-only
      */
     public OpResult.Txn read(Op.Txn txn) {
-        return mvcc.read(view -> Executor.read(view.limit(limits.answerBytesMax()), txn));
+        return mvcc.read(view -> OpExecutor.read(view.limit(limits.responseBytesMax()), txn));
     }
 
     /**

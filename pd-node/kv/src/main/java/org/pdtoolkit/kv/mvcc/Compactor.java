@@ -95,7 +95,7 @@ final class Compactor {
         return step;
     }
 
-    void carryOut(Step step) {
+    void applyStep(Step step) {
         step.cuts.forEach(Version::cutOlder);
         for (int i = 0; i < step.supersedersTaken; i++) {
             superseders.remove();

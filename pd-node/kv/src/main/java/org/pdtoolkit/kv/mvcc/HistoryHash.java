@@ -20,8 +20,8 @@ public final class HistoryHash {
 
     private HistoryHash() {}
 
-    private interface Choice {
-        boolean counts(OrderedStore.Pair record, long until);
+    private interface RecordFilter {
+        boolean includes(OrderedStore.Pair record, long until);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class HistoryHash {
         return of(view, revision, (record, until) -> kept(view, record));
     }
 
-    private static StoreHash of(StoreView view, long revision, Choice choice) {
+    private static StoreHash of(StoreView view, long revision, RecordFilter choice) {
         if (revision != 0 && revision < Math.max(0, view.compactRevision())) {
             throw new KvException(KvError.COMPACTED);
         }
@@ -59,7 +59,7 @@ public final class HistoryHash {
         Iterator<OrderedStore.Pair> records = view.records(0, until + 1);
         while (records.hasNext()) {
             OrderedStore.Pair record = records.next();
-            if (choice.counts(record, until)) {
+            if (choice.includes(record, until)) {
                 crc.update(record.key().asByteBuffer());
                 crc.update(record.value().asByteBuffer());
             }

@@ -85,14 +85,14 @@ public final class MvccStore {
             MissingRecordException missing;
             try (StoreView view = new StoreView(seen, store)) {
                 T result = reader.apply(view);
-                if (unmoved(before, seen)) {
+                if (unchangedSince(before, seen)) {
                     return result;
                 }
                 continue;
             } catch (MissingRecordException e) {
                 missing = e;
             }
-            if (unmoved(before, seen)) {
+            if (unchangedSince(before, seen)) {
                 throw new StorageException.Corrupt(missing.getMessage());
             }
         }
@@ -108,7 +108,7 @@ public final class MvccStore {
         return seen;
     }
 
-    private boolean unmoved(int before, MvccState seen) {
+    private boolean unchangedSince(int before, MvccState seen) {
         return generation == before && state.compactRevision() == seen.compactRevision();
     }
 
@@ -136,7 +136,7 @@ public final class MvccStore {
     /** Makes a committed transaction visible. */
     public void publish(Staged staged) {
         state = staged.state;
-        compactor.carryOut(staged.step);
+        compactor.applyStep(staged.step);
         List<KeyValue> changes = staged.txn.changes();
         List<Version> versions = staged.txn.versions();
         for (int i = 0; i < versions.size(); i++) {

@@ -104,14 +104,14 @@ public final class WriteTxn implements ReadView, AutoCloseable {
                             if (!newest.live()) {
                                 return newest;
                             }
-                            Version tombstone = bury(key, newest);
+                            Version tombstone = addTombstone(key, newest);
                             removed.accept(key, newest);
                             return tombstone;
                         });
         return changes.size() - before;
     }
 
-    private Version bury(Bytes key, Version newest) {
+    private Version addTombstone(Bytes key, Version newest) {
         RevisionId id = nextId();
         Version tombstone = Version.tombstone(id, newest);
         moveLease(key, newest.lease(), 0);

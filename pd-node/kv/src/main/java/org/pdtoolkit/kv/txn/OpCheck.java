@@ -61,8 +61,8 @@ public final class OpCheck {
             requireKey(range.range().key());
         } else if (op instanceof Op.Put put) {
             requireKey(put.key());
-            refuseIf(put.ignoreValue() && !put.value().isEmpty(), KvError.VALUE_PROVIDED);
-            refuseIf(put.ignoreLease() && put.lease() != 0, KvError.LEASE_PROVIDED);
+            rejectIf(put.ignoreValue() && !put.value().isEmpty(), KvError.VALUE_PROVIDED);
+            rejectIf(put.ignoreLease() && put.lease() != 0, KvError.LEASE_PROVIDED);
         } else if (op instanceof Op.Delete delete) {
             requireKey(delete.range().key());
         } else if (op instanceof Op.Txn txn) {
@@ -70,7 +70,7 @@ public final class OpCheck {
                     Math.max(
                             txn.compares().size(),
                             Math.max(txn.success().size(), txn.failure().size()));
-            refuseIf(longest > txnOpsMax || depth == DEPTH_MAX, KvError.TOO_MANY_OPS);
+            rejectIf(longest > txnOpsMax || depth == DEPTH_MAX, KvError.TOO_MANY_OPS);
             for (Compare compare : txn.compares()) {
                 requireKey(compare.range().key());
             }
@@ -80,10 +80,10 @@ public final class OpCheck {
     }
 
     private static void requireKey(Bytes key) {
-        refuseIf(key.isEmpty(), KvError.KEY_EMPTY);
+        rejectIf(key.isEmpty(), KvError.KEY_EMPTY);
     }
 
-    private static void refuseIf(boolean bad, KvError error) {
+    private static void rejectIf(boolean bad, KvError error) {
         if (bad) {
             throw new KvException(error);
         }
@@ -126,7 +126,7 @@ public final class OpCheck {
         }
 
         private void requireUnwritten(Bytes key) {
-            refuseIf(puts.contains(key) || deletes.contains(key), KvError.DUPLICATE_KEY);
+            rejectIf(puts.contains(key) || deletes.contains(key), KvError.DUPLICATE_KEY);
         }
 
         // Merges the smaller set into the larger one, which keeps deep nesting cheap.

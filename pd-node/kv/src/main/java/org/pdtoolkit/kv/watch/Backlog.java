@@ -19,10 +19,10 @@ final class Backlog {
     private long bytes;
 
     /** The last revision that was dropped and is not yet delivered, or 0. */
-    private long forgotten;
+    private long lastDropped;
 
     synchronized boolean isEmpty() {
-        return revisions.isEmpty() && forgotten == 0;
+        return revisions.isEmpty() && lastDropped == 0;
     }
 
     /** Appends the next revision. */
@@ -30,20 +30,20 @@ final class Backlog {
         revisions.add(new RevisionChanges(revision, changes));
         bytes += size(changes);
         if (revisions.size() > REVISIONS_MAX || bytes > BYTES_MAX) {
-            forget(revision);
+            dropThrough(revision);
         }
     }
 
     /** Drops the queue. Revisions up to {@code revision} must then be read from the history. */
-    synchronized void forget(long revision) {
-        forgotten = revision;
+    synchronized void dropThrough(long revision) {
+        lastDropped = revision;
         revisions.clear();
         bytes = 0;
     }
 
     /** Returns the last revision that must be read from the history, or 0 if there is none. */
-    synchronized long forgotten() {
-        return forgotten;
+    synchronized long lastDropped() {
+        return lastDropped;
     }
 
     /** Returns the oldest queued revision, or {@code null} if the queue is empty. */
@@ -52,8 +52,8 @@ final class Backlog {
     }
 
     synchronized void delivered(long revision) {
-        if (revision >= forgotten) {
-            forgotten = 0;
+        if (revision >= lastDropped) {
+            lastDropped = 0;
         }
         while (!revisions.isEmpty() && revisions.peek().revision() <= revision) {
             bytes -= size(revisions.poll().changes());

@@ -98,7 +98,7 @@ public final class WatchHub {
             open++;
             long start = request.startRevision();
             watcher.next = start == 0 ? mvcc.state().revision() + 1 : start;
-            settle(watcher);
+            classify(watcher);
         }
         if (watcher.state == State.LAGGING) {
             wake.run();
@@ -125,8 +125,8 @@ public final class WatchHub {
     }
 
     /** Adds a watcher to the synced or lagging set, by its next revision. Requires the monitor. */
-    private void settle(Watcher watcher) {
-        if (watcher.over()) {
+    private void classify(Watcher watcher) {
+        if (watcher.isClosed()) {
             return;
         }
         if (watcher.next > Math.max(delivered, reading)) {
@@ -166,7 +166,7 @@ public final class WatchHub {
             if (watcher.state != State.SET_ASIDE) {
                 return;
             }
-            settle(watcher);
+            classify(watcher);
         }
         wake.run();
     }
@@ -176,14 +176,14 @@ public final class WatchHub {
     /** Queues a newly published revision for delivery. Thread: apply. */
     public void onPublished(long revision, List<KeyValue> changes) {
         // Skip the backlog only if it is empty and no synced watcher matches, to preserve order.
-        if (!backlog.isEmpty() || !noteUnwanted(revision, changes)) {
+        if (!backlog.isEmpty() || !skipIfUnwatched(revision, changes)) {
             backlog.add(revision, changes);
             wake.run();
         }
     }
 
     /** Marks a revision as delivered and returns true if no synced watcher matches it. */
-    private synchronized boolean noteUnwanted(long revision, List<KeyValue> changes) {
+    private synchronized boolean skipIfUnwatched(long revision, List<KeyValue> changes) {
         for (KeyValue change : changes) {
             if (synced.matchesAny(change.key())) {
                 return false;
@@ -197,7 +197,7 @@ public final class WatchHub {
      * Called after a snapshot was installed; delivery continues from the history. Thread: apply.
      */
     public void onReplaced() {
-        backlog.forget(mvcc.state().revision());
+        backlog.dropThrough(mvcc.state().revision());
         wake.run();
     }
 
@@ -209,12 +209,12 @@ public final class WatchHub {
     public boolean work() {
         deliverNext();
         catchUp();
-        answerProgress();
+        completeProgressRequests();
         return hasWork();
     }
 
     private void deliverNext() {
-        long until = backlog.forgotten();
+        long until = backlog.lastDropped();
         RevisionChanges first = backlog.first();
         if (until != 0) {
             deliverPage(until);
@@ -341,15 +341,15 @@ public final class WatchHub {
     }
 
     private void deliver(Watcher watcher, long revision, List<Event> events) {
-        if (!watcher.over() && !watcher.offer(revision, events)) {
-            setAside(watcher, revision);
+        if (!watcher.isClosed() && !watcher.offer(revision, events)) {
+            pause(watcher, revision);
         }
     }
 
     /** Pauses a watcher at revision {@code next} until its listener is ready. */
-    private void setAside(Watcher watcher, long next) {
+    private void pause(Watcher watcher, long next) {
         synchronized (this) {
-            if (watcher.over()) {
+            if (watcher.isClosed()) {
                 return;
             }
             synced.remove(watcher);
@@ -369,7 +369,7 @@ public final class WatchHub {
         synchronized (this) {
             group = lagging.take(GROUP_MAX);
             until = delivered;
-            group.stream().filter(w -> w.next > delivered).forEach(this::settle);
+            group.stream().filter(w -> w.next > delivered).forEach(this::classify);
             group = group.stream().filter(w -> w.state == State.LAGGING).toList();
         }
         long compacted = Math.max(0, mvcc.state().compactRevision());
@@ -389,7 +389,7 @@ public final class WatchHub {
                 catchUp(served, eventsOf(page, index), page.next(), until);
             }
             synchronized (this) {
-                served.stream().filter(w -> w.state == State.LAGGING).forEach(this::settle);
+                served.stream().filter(w -> w.state == State.LAGGING).forEach(this::classify);
             }
         }
     }
@@ -398,11 +398,11 @@ public final class WatchHub {
             List<Watcher> served, Map<Watcher, List<Event>> events, long next, long until) {
         for (Watcher watcher : served) {
             List<Event> mine = events.get(watcher);
-            if (watcher.over()) {
+            if (watcher.isClosed()) {
                 continue;
             }
             if (mine != null && !watcher.offer(until, mine)) {
-                setAside(watcher, watcher.next);
+                pause(watcher, watcher.next);
             } else {
                 watcher.next = Math.max(watcher.next, next);
             }
@@ -435,13 +435,13 @@ public final class WatchHub {
     }
 
     private void compacted(Watcher watcher, long compactRevision) {
-        if (!watcher.over()) {
+        if (!watcher.isClosed()) {
             watcher.cancel();
             watcher.listener.onCompacted(compactRevision);
         }
     }
 
-    private void answerProgress() {
+    private void completeProgressRequests() {
         while (true) {
             ProgressRequest request;
             long revision;

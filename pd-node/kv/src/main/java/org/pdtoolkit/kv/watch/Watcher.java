@@ -50,7 +50,7 @@ final class Watcher implements ReplicatedKv.Watch {
         return request.range();
     }
 
-    boolean over() {
+    boolean isClosed() {
         return state == State.OVER;
     }
 

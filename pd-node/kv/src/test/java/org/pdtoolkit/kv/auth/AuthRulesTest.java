@@ -41,7 +41,7 @@ class AuthRulesTest {
 
     @ParameterizedTest
     @CsvSource({"grant-role alice r1", "disable", "login alice 7"})
-    void whatChangesNothingRaisesNothing(String change) {
+    void aNoOpChangeKeepsTheRevision(String change) {
         if (change.startsWith("login")) {
             does("enable");
         }
@@ -98,7 +98,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void rootMayGoWhileDisabled() {
+    void rootCanBeDeletedWhileAuthIsDisabled() {
         does("role-add root", "revoke-role root root", "role-delete root", "user-delete root");
         assertEquals(List.of("alice"), state.users());
     }
@@ -117,7 +117,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void permissionsAreSortedAndOneRangeHasOne() {
+    void permissionsAreSortedAndUniquePerRange() {
         does("grant r1 m", "grant r1 b z", "grant r1 b", "grant r1 b c", "grant r1 b");
         List<Permission> permissions = state.role("r1").orElseThrow();
         assertEquals(

@@ -109,7 +109,7 @@ class OpAccessTest {
 
     @ParameterizedTest
     @CsvSource({"alice,0,USER_EMPTY", "alice,9,AUTH_OLD_REVISION", "nobody,99,PERMISSION_DENIED"})
-    void aCallerWithoutStandingIsRefused(String user, long revision, KvError error) {
+    void anAnonymousStaleOrUnknownCallerIsRejected(String user, long revision, KvError error) {
         OpAccess access = access(STATE, new Caller(user, revision));
         assertEquals(error, refusal(() -> access.require(Op.Put.of(Bytes.utf8("c"), Bytes.EMPTY))));
     }
@@ -124,7 +124,7 @@ class OpAccessTest {
     }
 
     @Test
-    void rootIsWhoHasTheRoleNow() {
+    void rootAccessFollowsTheCurrentRoles() {
         STATE.requireRoot(new Caller("root", 1));
         assertEquals(
                 KvError.PERMISSION_DENIED,

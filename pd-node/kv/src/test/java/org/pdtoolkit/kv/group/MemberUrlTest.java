@@ -42,7 +42,7 @@ class MemberUrlTest {
                 "http://a,b:1"
             })
     void refusesWhatHasNoHostAndPort(String text) {
-        assertFalse(MemberUrl.isReadable(text));
+        assertFalse(MemberUrl.isValid(text));
     }
 
     @ParameterizedTest

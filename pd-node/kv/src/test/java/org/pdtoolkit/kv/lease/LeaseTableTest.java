@@ -39,9 +39,9 @@ class LeaseTableTest {
     }
 
     @Test
-    void timeInWhichNobodyWasHeardDoesNotCount() {
+    void aStallExtendsTheLeases() {
         table.promote(0, 0);
-        table.standStill(60 * SECOND);
+        table.extendAll(60 * SECOND);
         assertEquals(List.of(), expired(65 * SECOND - 1));
         assertEquals(5, table.renew(2, 65 * SECOND - 1));
         assertEquals(List.of(), expired(69 * SECOND));
@@ -76,7 +76,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void aLeaseGrantedWhileLeadingStartsWhenTheTimeIsToldNext() {
+    void aNewLeaseTimerStartsAtTheNextClockReading() {
         table.promote(0, 0);
         table.grant(3, 2);
         table.grant(4, 2);

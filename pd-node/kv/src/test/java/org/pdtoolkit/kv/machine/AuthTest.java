@@ -89,7 +89,7 @@ class AuthTest {
     }
 
     @Test
-    void thisProgramItselfIsNeverChecked() {
+    void internalCommandsSkipPermissionChecks() {
         enable();
         assertEquals(2, machine.put("z", "v"));
     }
@@ -125,7 +125,7 @@ class AuthTest {
     }
 
     @Test
-    void aLoginNamesItsOwnEntryAndNeedsNoRight() {
+    void aLoginTokenHasItsLogIndexAndNeedsNoPermission() {
         enable();
         AuthChange login = new AuthChange.Login("alice", machine.kv.auth().revision(), "abc");
         Outcome outcome =

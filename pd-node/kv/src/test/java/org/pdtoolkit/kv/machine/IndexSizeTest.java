@@ -52,7 +52,7 @@ class IndexSizeTest {
 
     @Test
     void aReadIsRefusedThatWouldTakeMoreMemoryThanAllowed() {
-        Machine small = new Machine(KvLimits.DEFAULT.withAnswerBytesMax(2_000));
+        Machine small = new Machine(KvLimits.DEFAULT.withResponseBytesMax(2_000));
         for (int i = 0; i < 9; i++) {
             small.put("k" + i, "v".repeat(300));
         }

@@ -113,7 +113,7 @@ class LeaseTest {
     }
 
     @Test
-    void aKeyHangsOnTheLeaseOfItsLastPut() {
+    void aKeyIsAttachedToTheLeaseOfItsLastPut() {
         machine.apply(new Command.LeaseGrant(7, 10));
         machine.apply(new Command.LeaseGrant(8, 10));
         machine.put("k", "v", 7);

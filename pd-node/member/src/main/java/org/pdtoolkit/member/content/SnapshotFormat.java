@@ -34,7 +34,7 @@ public final class SnapshotFormat {
 
     /** Writes content and padding, in bounded memory; equal views give equal bytes. */
     public static void write(OrderedStore.View view, OutputStream target) throws IOException {
-        Counted out = new Counted(target);
+        CountingStream out = new CountingStream(target);
         ContentEncoder encoder = new ContentEncoder(out);
         encoder.log(new ContentSink.LogHead(Optional.empty(), HardState.EMPTY, 0, 0));
         encoder.state(view.applied());
@@ -51,16 +51,16 @@ public final class SnapshotFormat {
 
     /** Returns the number of bytes that {@link #write} writes. Scans the whole view. */
     public static long size(OrderedStore.View view) throws IOException {
-        Counted out = new Counted(OutputStream.nullOutputStream());
+        CountingStream out = new CountingStream(OutputStream.nullOutputStream());
         write(view, out);
         return out.bytes;
     }
 
-    private static final class Counted extends OutputStream {
+    private static final class CountingStream extends OutputStream {
         private final OutputStream target;
         private long bytes;
 
-        Counted(OutputStream target) {
+        CountingStream(OutputStream target) {
             this.target = target;
         }
 

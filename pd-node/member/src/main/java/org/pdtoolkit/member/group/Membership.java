@@ -112,7 +112,7 @@ public final class Membership {
                 case REMOVE_NODE -> remove(c.nodeId(), batch);
                 case UPDATE_NODE -> {
                     Member known = byId.get(c.nodeId());
-                    put(moved(known, carried.peerUrls()), known.learner(), batch);
+                    put(withPeerUrls(known, carried.peerUrls()), known.learner(), batch);
                 }
             }
         }
@@ -125,7 +125,7 @@ public final class Membership {
         return new Member(added.id(), added.name(), added.peerUrls(), clients, added.learner());
     }
 
-    private static Member moved(Member known, List<String> peerUrls) {
+    private static Member withPeerUrls(Member known, List<String> peerUrls) {
         return new Member(known.id(), known.name(), peerUrls, known.clientUrls(), known.learner());
     }
 

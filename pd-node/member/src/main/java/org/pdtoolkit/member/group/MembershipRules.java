@@ -19,15 +19,15 @@ import org.pdtoolkit.raft.ConfChange;
  * before the apply thread reaches the entry. Thread: consensus.
  */
 public final class MembershipRules {
-    private record Seat(List<String> peerUrls, boolean learner) {}
+    private record MemberInfo(List<String> peerUrls, boolean learner) {}
 
-    private final TreeMap<Long, Seat> seats = new TreeMap<>(Long::compareUnsigned);
+    private final TreeMap<Long, MemberInfo> memberInfos = new TreeMap<>(Long::compareUnsigned);
     private final Set<Long> removed = new HashSet<>();
 
     /** Replaces the state with the members loaded from the storage or a snapshot. */
     public void reset(Collection<Member> members, Set<Long> removedIds) {
-        seats.clear();
-        members.forEach(m -> seats.put(m.id(), new Seat(m.peerUrls(), m.learner())));
+        memberInfos.clear();
+        members.forEach(m -> memberInfos.put(m.id(), new MemberInfo(m.peerUrls(), m.learner())));
         removed.clear();
         removed.addAll(removedIds);
     }
@@ -38,10 +38,10 @@ public final class MembershipRules {
     }
 
     /** Returns the reason to reject {@code change}, or {@code null} if it is valid. */
-    public KvError refusal(ConfChange change) {
+    public KvError validate(ConfChange change) {
         MemberChange carried = MemberChange.of(change);
         for (Change one : change.changes()) {
-            KvError refusal = refusal(one, carried);
+            KvError refusal = validate(one, carried);
             if (refusal != null) {
                 return refusal;
             }
@@ -49,7 +49,7 @@ public final class MembershipRules {
         return null;
     }
 
-    private KvError refusal(Change change, MemberChange carried) {
+    private KvError validate(Change change, MemberChange carried) {
         Member member = carried.member();
         long id = change.nodeId();
         if (removed.contains(id)) {
@@ -58,44 +58,46 @@ public final class MembershipRules {
                             || (change.type() == ChangeType.ADD_NODE && member != null);
             return adds ? KvError.MEMBER_EXISTS : KvError.MEMBER_NOT_FOUND;
         }
-        Seat seat = seats.get(id);
+        MemberInfo seat = memberInfos.get(id);
         return switch (change.type()) {
-            case ADD_NODE -> member == null ? promotion(seat) : addition(seat, member);
-            case ADD_LEARNER_NODE -> learnerAddition(seat, carried);
-            case REMOVE_NODE -> seat == null ? KvError.MEMBER_NOT_FOUND : lastVoter(seat);
-            case UPDATE_NODE -> seat == null ? KvError.MEMBER_NOT_FOUND : urls(id, member);
+            case ADD_NODE ->
+                    member == null ? validatePromotion(seat) : validateAddition(seat, member);
+            case ADD_LEARNER_NODE -> validateLearnerAddition(seat, carried);
+            case REMOVE_NODE -> seat == null ? KvError.MEMBER_NOT_FOUND : validateRemoval(seat);
+            case UPDATE_NODE ->
+                    seat == null ? KvError.MEMBER_NOT_FOUND : validatePeerUrls(id, member);
         };
     }
 
-    private static KvError promotion(Seat seat) {
+    private static KvError validatePromotion(MemberInfo seat) {
         if (seat == null) {
             return KvError.MEMBER_NOT_FOUND;
         }
         return seat.learner() ? null : KvError.NOT_LEARNER;
     }
 
-    private KvError addition(Seat seat, Member member) {
-        return seat != null ? KvError.MEMBER_EXISTS : urls(member.id(), member);
+    private KvError validateAddition(MemberInfo seat, Member member) {
+        return seat != null ? KvError.MEMBER_EXISTS : validatePeerUrls(member.id(), member);
     }
 
-    private KvError learnerAddition(Seat seat, MemberChange carried) {
-        KvError refusal = addition(seat, carried.member());
+    private KvError validateLearnerAddition(MemberInfo seat, MemberChange carried) {
+        KvError refusal = validateAddition(seat, carried.member());
         if (refusal != null) {
             return refusal;
         }
-        long learners = seats.values().stream().filter(Seat::learner).count();
+        long learners = memberInfos.values().stream().filter(MemberInfo::learner).count();
         return learners >= carried.learnersMax() ? KvError.TOO_MANY_LEARNERS : null;
     }
 
     /** Rejects the removal of the last voter, after which no entry could ever be committed. */
-    private KvError lastVoter(Seat seat) {
-        long voters = seats.values().stream().filter(s -> !s.learner()).count();
+    private KvError validateRemoval(MemberInfo seat) {
+        long voters = memberInfos.values().stream().filter(s -> !s.learner()).count();
         return !seat.learner() && voters == 1 ? KvError.NOT_ENOUGH_STARTED : null;
     }
 
-    private KvError urls(long id, Member member) {
+    private KvError validatePeerUrls(long id, Member member) {
         boolean taken =
-                seats.entrySet().stream()
+                memberInfos.entrySet().stream()
                         .filter(e -> e.getKey() != id)
                         .flatMap(e -> e.getValue().peerUrls().stream())
                         .anyMatch(member.peerUrls()::contains);
@@ -109,20 +111,23 @@ public final class MembershipRules {
             long id = one.nodeId();
             switch (one.type()) {
                 case ADD_NODE ->
-                        seats.put(
+                        memberInfos.put(
                                 id,
-                                new Seat(
+                                new MemberInfo(
                                         member == null
-                                                ? seats.get(id).peerUrls()
+                                                ? memberInfos.get(id).peerUrls()
                                                 : member.peerUrls(),
                                         false));
-                case ADD_LEARNER_NODE -> seats.put(id, new Seat(member.peerUrls(), true));
+                case ADD_LEARNER_NODE ->
+                        memberInfos.put(id, new MemberInfo(member.peerUrls(), true));
                 case REMOVE_NODE -> {
-                    seats.remove(id);
+                    memberInfos.remove(id);
                     removed.add(id);
                 }
                 case UPDATE_NODE ->
-                        seats.put(id, new Seat(member.peerUrls(), seats.get(id).learner()));
+                        memberInfos.put(
+                                id,
+                                new MemberInfo(member.peerUrls(), memberInfos.get(id).learner()));
             }
         }
     }

@@ -97,7 +97,7 @@ public final class ApplyLoop implements Worker {
     /** The leader term in which the lease timers were started, or 0 while they are stopped. */
     private long leasesTerm;
 
-    /** The deletion that {@link #compactOn} started last. */
+    /** The deletion that {@link #continueCompaction} started last. */
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
     /**
@@ -259,7 +259,7 @@ public final class ApplyLoop implements Worker {
     }
 
     @Override
-    public void turn() {
+    public void runOnce() {
         Runnable task = queue.poll();
         if (task != null) {
             task.run();
@@ -275,14 +275,14 @@ public final class ApplyLoop implements Worker {
                 if (taken > SLOW_NANOS) {
                     slow.increment();
                     // Keep-alives queue behind a slow entry, so extend the leases by the delay.
-                    machine.leases().standStill(taken);
+                    machine.leases().extendAll(taken);
                 }
             }
         }
         releaseBarriers();
         refreshLeases();
         if (applied.index() - cutAtIndex >= options.snapshotCount()) {
-            cutLog();
+            syncAndCompactLog();
         }
     }
 
@@ -297,7 +297,7 @@ public final class ApplyLoop implements Worker {
             applyChange(item, at);
         } else if (entry.data().length == 0) {
             machine.advance(at);
-            moved(at);
+            setApplied(at);
         } else {
             applyNormal(Envelope.decode(entry.data()), at);
         }
@@ -310,7 +310,7 @@ public final class ApplyLoop implements Worker {
             membership.apply(item.change(), batch);
         }
         store.commit(batch, at);
-        moved(at);
+        setApplied(at);
         MemberChange carried = MemberChange.of(item.change());
         LOG.info(
                 "membership change: {} index={} members={}{}",
@@ -344,13 +344,13 @@ public final class ApplyLoop implements Worker {
         } else if (envelope.kind() == Envelope.Kind.KV) {
             Command command = Command.decode(envelope.payload());
             outcome = machine.apply(at, command);
-            tellAuth(command, outcome);
+            notifyAuthListener(command, outcome);
         } else {
             machine.advance(at);
             corruption.onEntry(envelope, at.index());
             outcome = DONE;
         }
-        moved(at);
+        setApplied(at);
         complete(envelope.request(), outcome);
     }
 
@@ -361,7 +361,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    private void tellAuth(Command command, Outcome outcome) {
+    private void notifyAuthListener(Command command, Outcome outcome) {
         if (outcome instanceof Outcome.AuthChanged done) {
             Command plain =
                     command instanceof Command.OnBehalf request ? request.command() : command;
@@ -391,7 +391,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    private void moved(AppliedState at) {
+    private void setApplied(AppliedState at) {
         applied = at;
         log.applied(at);
         state.applied(at.index(), at.term());
@@ -429,7 +429,7 @@ public final class ApplyLoop implements Worker {
     }
 
     /** Continues deleting compacted revisions, so that compaction also finishes on an idle node. */
-    public void compactOn() {
+    public void continueCompaction() {
         compactStep();
         if (machine.compactionDue() && compaction.isDone()) {
             compaction = new CompletableFuture<>();
@@ -506,7 +506,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    private void cutLog() {
+    private void syncAndCompactLog() {
         store.sync();
         cutAtIndex = applied.index();
         long keepFrom = store.durableIndex() - options.catchUpEntries();
@@ -525,7 +525,7 @@ public final class ApplyLoop implements Worker {
         }
         cutAtIndex = at.index();
         authListener.onReplaced();
-        moved(at);
+        setApplied(at);
         releaseBarriers();
         // The snapshot may cover the entries of pending requests, so their outcome is unknown.
         overtaken.forEach(f -> f.completeExceptionally(new KvException(KvError.TIMEOUT)));

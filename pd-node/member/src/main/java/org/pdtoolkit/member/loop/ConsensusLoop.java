@@ -64,7 +64,7 @@ public final class ConsensusLoop implements Worker {
     private final GroupState state;
     private final RuntimeOptions options;
     private final VoterPromise promise;
-    private final Succession succession;
+    private final FastFailover succession;
     private final MembershipRules rules;
     private final ArrayBlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX_MAX);
     private final Queue<SnapshotReport> snapshotReports = new ConcurrentLinkedQueue<>();
@@ -91,7 +91,7 @@ public final class ConsensusLoop implements Worker {
     /**
      * Whether this leader's removal has taken effect. It may still vote but must not act as leader.
      */
-    private boolean gone;
+    private boolean removed;
 
     /** When this thread last processed a tick. */
     private volatile long tickedNanos;
@@ -132,8 +132,8 @@ public final class ConsensusLoop implements Worker {
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
         this.succession =
-                new Succession(
-                        context, raft, transport, promise, () -> mailbox.offer(this::pollForTurn));
+                new FastFailover(
+                        context, raft, transport, promise, () -> mailbox.offer(this::pollFailover));
     }
 
     // ---- from any thread ----------------------------------------------------------------------
@@ -165,7 +165,7 @@ public final class ConsensusLoop implements Worker {
      */
     public CompletableFuture<Void> caughtUp(long learner) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        if (!mailbox.offer(() -> lookAt(learner, answer))) {
+        if (!mailbox.offer(() -> checkCaughtUp(learner, answer))) {
             answer.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
         return answer;
@@ -203,7 +203,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     /** Records the duration of a peer's {@link VoterPromise}, which may differ by member. */
-    public void promised(long peer, int millis) {
+    public void setPeerPromise(long peer, int millis) {
         promises.put(peer, millis);
     }
 
@@ -242,7 +242,7 @@ public final class ConsensusLoop implements Worker {
         try {
             while (running) {
                 batch.add(mailbox.take());
-                turn();
+                runOnce();
             }
         } catch (InterruptedException e) {
             context.onFatal()
@@ -258,7 +258,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     @Override
-    public void turn() {
+    public void runOnce() {
         mailbox.drainTo(batch, DRAIN_MAX - batch.size());
         for (Runnable task : batch) {
             task.run();
@@ -297,12 +297,12 @@ public final class ConsensusLoop implements Worker {
         boolean led = raft.role() == Role.LEADER;
         raft.tick();
         noteLostLeadership(led);
-        promise.tick(context.now()).forEach(this::answerCandidate);
-        pollForTurn();
+        promise.tick(context.now()).forEach(this::prepareAndStep);
+        pollFailover();
         reads.dropStale();
         if (raft.role() == Role.LEADER) {
             // The responses to this read-index round extend the leader's quorum deadline.
-            reads.prove();
+            reads.confirmLeadership();
             publishActivity();
             long now = context.now();
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
@@ -316,11 +316,11 @@ public final class ConsensusLoop implements Worker {
         }
     }
 
-    private void pollForTurn() {
-        succession.poll().forEach(this::answerCandidate);
+    private void pollFailover() {
+        succession.poll().forEach(this::prepareAndStep);
     }
 
-    private void answerCandidate(Message request) {
+    private void prepareAndStep(Message request) {
         succession.prepare(request);
         stepNow(request);
     }
@@ -348,16 +348,16 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (!promise.admits(message, context.now())) {
-            pollForTurn();
+            pollFailover();
             return;
         }
-        if (gone && message.type() == MessageType.PROP) {
+        if (removed && message.type() == MessageType.PROP) {
             // Return the proposal: only its sender will learn the next leader.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
         }
-        if (forwarded.keeps(message)) {
+        if (forwarded.bufferIfBlocked(message)) {
             return;
         }
         if (message.type() == MessageType.TIMEOUT_NOW) {
@@ -365,9 +365,9 @@ public final class ConsensusLoop implements Worker {
             // leader sends TimeoutNow right after committing its removal. Apply the change first.
             handleAll();
         }
-        answerCandidate(message);
+        prepareAndStep(message);
         if (VoterPromise.fromLeader(message, raft.leader(), raft.term())) {
-            promise.heard(context.now());
+            promise.renew(context.now());
         }
     }
 
@@ -401,7 +401,7 @@ public final class ConsensusLoop implements Worker {
     /** Starts the voter promise on stepping down, since a leader is part of its own quorum. */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
-            promise.heard(context.now());
+            promise.renew(context.now());
         }
     }
 
@@ -431,7 +431,7 @@ public final class ConsensusLoop implements Worker {
         state.quorumDeadlineNanos(Long.MIN_VALUE);
     }
 
-    private void lookAt(long learner, CompletableFuture<Void> answer) {
+    private void checkCaughtUp(long learner, CompletableFuture<Void> answer) {
         long match = -1;
         long own = 0;
         for (Status.PeerProgress peer : raft.status().progress()) {
@@ -498,7 +498,7 @@ public final class ConsensusLoop implements Worker {
         if (leaving
                 && raft.role() == Role.LEADER
                 && !raft.status().confState().contains(raft.id())) {
-            gone = true;
+            removed = true;
             leave();
         }
         leaving = false;
@@ -515,7 +515,7 @@ public final class ConsensusLoop implements Worker {
      * Fails a membership change that the core dropped because it is invalid or another is pending.
      */
     private void onIgnored(ConfChange change) {
-        KvError impossible = rules.refusal(change);
+        KvError impossible = rules.validate(change);
         apply.refuse(
                 MemberChange.of(change).request(),
                 impossible == null ? KvError.TOO_MANY_REQUESTS : impossible);
@@ -525,7 +525,7 @@ public final class ConsensusLoop implements Worker {
         boolean logWritten = ready.entries().isEmpty() && ready.snapshot().isEmpty();
         List<Message> late = new ArrayList<>();
         for (Message message : ready.messages()) {
-            if (EarlyMessages.mayLeave(raft.role(), message.type(), logWritten)) {
+            if (EarlyMessages.maySendEarly(raft.role(), message.type(), logWritten)) {
                 context.peers().sent(message, context.now());
                 transport.send(List.of(message));
             } else {
@@ -591,7 +591,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     private boolean mayLead() {
-        return raft.role() == Role.LEADER && transfer == null && !leaving && !gone;
+        return raft.role() == Role.LEADER && transfer == null && !leaving && !removed;
     }
 
     /**
@@ -604,7 +604,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     private void onRead(ReadState read) {
-        ReadRounds.Round round = reads.answered(read);
+        ReadRounds.Round round = reads.takeRound(read);
         if (round == null) {
             return;
         }
@@ -638,7 +638,7 @@ public final class ConsensusLoop implements Worker {
             KvError refused = null;
             if (entry.type() != EntryType.NORMAL) {
                 change = ConfChange.decode(entry);
-                refused = rules.refusal(change);
+                refused = rules.validate(change);
                 if (refused == null) {
                     rules.apply(change);
                     members = raft.applyConfChange(change);

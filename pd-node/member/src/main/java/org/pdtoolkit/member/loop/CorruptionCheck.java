@@ -81,14 +81,14 @@ public final class CorruptionCheck implements Worker {
         }
     }
 
-    private record Question(long round, long revision) {}
+    private record HashRequest(long round, long revision) {}
 
     private final NodeContext context;
     private final long self;
     private final KvMachine machine;
     private final Membership membership;
     private final GroupState state;
-    private final AtomicReference<Question> asked = new AtomicReference<>();
+    private final AtomicReference<HashRequest> asked = new AtomicReference<>();
     private final ArrayBlockingQueue<Runnable> wake = new ArrayBlockingQueue<>(1);
     private volatile KvService kv;
     private volatile boolean running = true;
@@ -147,20 +147,20 @@ public final class CorruptionCheck implements Worker {
         if (envelope.kind() == Envelope.Kind.HASH_ASK) {
             round = index;
             told.clear();
-            asked.set(new Question(index, machine.revision()));
-            wake.offer(this::answer);
+            asked.set(new HashRequest(index, machine.revision()));
+            wake.offer(this::computeAndReport);
         } else {
             Report report = Report.decode(envelope.payload());
             if (report.round() == round) {
                 told.put(report.member(), report);
                 if (state.leading()) {
-                    judge();
+                    compareReports();
                 }
             }
         }
     }
 
-    private void judge() {
+    private void compareReports() {
         List<Member> members = membership.members();
         Map<Sum, Integer> votes = new HashMap<>();
         told.values().forEach(report -> votes.merge(report.sum(), 1, Integer::sum));
@@ -168,13 +168,14 @@ public final class CorruptionCheck implements Worker {
             if (vote.getValue() > members.size() / 2) {
                 told.values().stream()
                         .filter(report -> differs(report.sum(), vote.getKey()))
-                        .forEach(report -> raise(report.member(), report.sum(), vote.getKey()));
+                        .forEach(
+                                report -> raiseAlarm(report.member(), report.sum(), vote.getKey()));
                 return;
             }
         }
         boolean comparable = votes.keySet().stream().allMatch(told(0)::comparable);
         if (told.size() == members.size() && votes.size() > 1 && comparable) {
-            raise(0, told(0), told(told.size() - 1));
+            raiseAlarm(0, told(0), told(told.size() - 1));
         }
     }
 
@@ -187,7 +188,7 @@ public final class CorruptionCheck implements Worker {
                 || one.revision() != agreed.revision();
     }
 
-    private void raise(long member, Sum found, Sum agreed) {
+    private void raiseAlarm(long member, Sum found, Sum agreed) {
         LOG.error(
                 "data corruption detected, checksums differ: member={} found={} others={}",
                 membership.nameOf(member),
@@ -201,8 +202,8 @@ public final class CorruptionCheck implements Worker {
 
     // ---- the worker ---------------------------------------------------------------------------
 
-    private void answer() {
-        Question question = asked.getAndSet(null);
+    private void computeAndReport() {
+        HashRequest question = asked.getAndSet(null);
         if (question == null) {
             return;
         }
@@ -248,7 +249,7 @@ public final class CorruptionCheck implements Worker {
     }
 
     @Override
-    public void turn() {
+    public void runOnce() {
         Runnable task = wake.poll();
         if (task != null) {
             task.run();

@@ -18,7 +18,7 @@ final class EarlyMessages {
      *
      * @param logWritten whether the member's whole log is on disk
      */
-    static boolean mayLeave(Role role, MessageType type, boolean logWritten) {
+    static boolean maySendEarly(Role role, MessageType type, boolean logWritten) {
         return switch (role) {
             case LEADER -> type == MessageType.APP || type == MessageType.HEARTBEAT;
             case CANDIDATE -> type == MessageType.VOTE && logWritten;

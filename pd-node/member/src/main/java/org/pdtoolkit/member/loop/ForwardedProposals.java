@@ -36,8 +36,8 @@ final class ForwardedProposals {
     }
 
     /** Buffers {@code message} and returns true if it is a proposal that cannot be accepted now. */
-    boolean keeps(Message message) {
-        if (message.type() != MessageType.PROP || isTaken(message)) {
+    boolean bufferIfBlocked(Message message) {
+        if (message.type() != MessageType.PROP || isAcceptedNow(message)) {
             return false;
         }
         if (kept.size() < keptMax) {
@@ -51,10 +51,12 @@ final class ForwardedProposals {
         long patience = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
         // Drop proposals whose request has already timed out on the sender.
         kept.removeIf(one -> context.now() - one.sinceNanos() > patience);
-        return !kept.isEmpty() && isTaken(kept.peek().message()) ? kept.remove().message() : null;
+        return !kept.isEmpty() && isAcceptedNow(kept.peek().message())
+                ? kept.remove().message()
+                : null;
     }
 
-    private boolean isTaken(Message proposal) {
+    private boolean isAcceptedNow(Message proposal) {
         return own.acceptsProposals()
                 && !(MemberChange.anyIn(proposal.entries()) && raft.changePending());
     }

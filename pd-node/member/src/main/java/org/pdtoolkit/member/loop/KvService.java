@@ -138,7 +138,7 @@ public final class KvService implements EtcdKv {
     }
 
     /** Sets the storage quota. Call once, before the node starts. */
-    public void limit(StoreQuota newQuota) {
+    public void setQuota(StoreQuota newQuota) {
         quota.set(newQuota);
     }
 
@@ -331,12 +331,12 @@ public final class KvService implements EtcdKv {
 
     private Proposal send(long request, Proposal proposal) {
         apply.await(request, proposal);
-        deadlines.watch(proposal, () -> overdue(proposal));
+        deadlines.watch(proposal, () -> timeoutError(proposal));
         consensus.propose(proposal);
         return proposal;
     }
 
-    private KvError overdue(Proposal proposal) {
+    private KvError timeoutError(Proposal proposal) {
         if (!proposal.waitsForLeader()) {
             return KvError.TIMEOUT;
         }

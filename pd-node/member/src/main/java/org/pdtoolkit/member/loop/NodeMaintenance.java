@@ -105,7 +105,7 @@ public final class NodeMaintenance implements Maintenance {
 
     private record ViewImage(OrderedStore.View view, long bytes) implements Image {
         @Override
-        public void writeTo(Pieces target) {
+        public void writeTo(ChunkConsumer target) {
             try {
                 SnapshotFormat.write(view, new PieceStream(target));
             } catch (IOException e) {
@@ -120,9 +120,9 @@ public final class NodeMaintenance implements Maintenance {
     }
 
     private static final class PieceStream extends OutputStream {
-        private final Maintenance.Pieces target;
+        private final Maintenance.ChunkConsumer target;
 
-        PieceStream(Maintenance.Pieces target) {
+        PieceStream(Maintenance.ChunkConsumer target) {
             this.target = target;
         }
 

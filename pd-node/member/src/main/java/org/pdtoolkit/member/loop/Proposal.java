@@ -58,7 +58,7 @@ final class Proposal extends CompletableFuture<Outcome> {
     }
 
     /** Returns whether the current role and term allow this proposal to be appended. */
-    boolean fits(RaftNode raft) {
+    boolean matchesTerm(RaftNode raft) {
         return term == ANY_TERM || (raft.role() == Role.LEADER && raft.term() == term);
     }
 

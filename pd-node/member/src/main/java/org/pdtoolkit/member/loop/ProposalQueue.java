@@ -58,7 +58,7 @@ final class ProposalQueue {
         }
         for (Proposal proposal : ifElected) {
             proposal.markProposed();
-            if (!proposal.fits(raft)) {
+            if (!proposal.matchesTerm(raft)) {
                 // This member may have won and lost leadership since the last check, so the outcome
                 // is unknown.
                 proposal.completeExceptionally(new KvException(KvError.LEADER_CHANGED));
@@ -71,7 +71,7 @@ final class ProposalQueue {
     void flush() {
         endElection();
         unpark();
-        proposals.removeIf(this::isOverdue);
+        proposals.removeIf(this::failIfTermEnded);
         int from = 0;
         while (from < proposals.size()) {
             List<byte[]> batch = new ArrayList<>();
@@ -139,8 +139,8 @@ final class ProposalQueue {
         return raft.leader() != 0 && raft.transferee() == 0 && !rules.isRemoved(raft.leader());
     }
 
-    private boolean isOverdue(Proposal proposal) {
-        if (proposal.fits(raft)) {
+    private boolean failIfTermEnded(Proposal proposal) {
+        if (proposal.matchesTerm(raft)) {
             return false;
         }
         proposal.completeExceptionally(new KvException(KvError.NOT_LEADER));

@@ -52,7 +52,7 @@ final class ReadRounds {
     }
 
     /** Starts a round without reads, whose response confirms leadership. */
-    void prove() {
+    void confirmLeadership() {
         start(List.of());
     }
 
@@ -86,7 +86,7 @@ final class ReadRounds {
      * Removes and returns the round for a response, or {@code null} if it is unknown or was
      * dropped.
      */
-    Round answered(ReadState read) {
+    Round takeRound(ReadState read) {
         return read.context().length == Long.BYTES
                 ? rounds.remove(ByteBuffer.wrap(read.context()).getLong())
                 : null;

@@ -192,7 +192,7 @@ public final class StoreQuota {
 
     private void raise() {
         if (alarm() == null && changing.compareAndSet(false, true)) {
-            LOG.warn("the store is full: alarm=NOSPACE {}; {}", figures(), LARGER_HEAP);
+            LOG.warn("the store is full: alarm=NOSPACE {}; {}", describeUsage(), LARGER_HEAP);
             propose(new Command.AlarmSet(new Alarm(memberId, Alarm.Type.NOSPACE, true)));
         }
     }
@@ -200,12 +200,12 @@ public final class StoreQuota {
     private void clear() {
         Alarm alarm = alarm();
         if (alarm != null && alarm.automatic() && changing.compareAndSet(false, true)) {
-            LOG.info("the store has space again: alarm=NOSPACE {}", figures());
+            LOG.info("the store has space again: alarm=NOSPACE {}", describeUsage());
             propose(new Command.AlarmClear(memberId, Alarm.Type.NOSPACE, true));
         }
     }
 
-    private String figures() {
+    private String describeUsage() {
         return "used="
                 + store.usage().liveBytes()
                 + " quota="

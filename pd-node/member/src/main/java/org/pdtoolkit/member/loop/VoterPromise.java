@@ -27,7 +27,7 @@ public final class VoterPromise {
 
     private long heardNanos;
     private int ticks;
-    private boolean heard;
+    private boolean renew;
 
     /**
      * @param timeoutNanos how long the promise lasts
@@ -43,8 +43,8 @@ public final class VoterPromise {
      * Starts or renews the promise. Also called after a restart, because the previous process may
      * have acknowledged a heartbeat just before it exited.
      */
-    public void heard(long nowNanos) {
-        heard = true;
+    public void renew(long nowNanos) {
+        renew = true;
         heardNanos = nowNanos;
         ticks = 0;
         withheld.clear();
@@ -62,7 +62,7 @@ public final class VoterPromise {
 
     /** Removes and returns the deferred requests if the promise has expired. */
     List<Message> due(long nowNanos) {
-        if (withheld.isEmpty() || !isOver(nowNanos)) {
+        if (withheld.isEmpty() || !isExpired(nowNanos)) {
             return List.of();
         }
         List<Message> due = List.copyOf(withheld.values());
@@ -70,7 +70,7 @@ public final class VoterPromise {
         return due;
     }
 
-    boolean withholds() {
+    boolean hasDeferredRequests() {
         return !withheld.isEmpty();
     }
 
@@ -83,8 +83,8 @@ public final class VoterPromise {
         return (nowNanos - heardNanos) / 1_000_000L;
     }
 
-    boolean isOver(long nowNanos) {
-        return !heard || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
+    boolean isExpired(long nowNanos) {
+        return !renew || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
     }
 
     /** Returns whether the message comes from the leader of this voter's current term. */
@@ -103,7 +103,7 @@ public final class VoterPromise {
     boolean admits(Message message, long nowNanos) {
         boolean asksForVote =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
-        if (!asksForVote || message.isTransferCampaign() || isOver(nowNanos)) {
+        if (!asksForVote || message.isTransferCampaign() || isExpired(nowNanos)) {
             return true;
         }
         withheld.remove(message.from());

@@ -45,7 +45,7 @@ public final class WatchLoop implements Worker {
     }
 
     @Override
-    public void turn() {
+    public void runOnce() {
         watches.work();
     }
 }

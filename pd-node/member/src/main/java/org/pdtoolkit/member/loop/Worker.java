@@ -2,16 +2,16 @@ package org.pdtoolkit.member.loop;
 
 /**
  * One of the node's event loops. In production it runs on its own thread. A simulation calls {@link
- * #turn} instead.
+ * #runOnce} instead.
  */
 public interface Worker extends Runnable {
     /** Runs the loop until it is stopped, and reports a fatal error that ends it. */
     @Override
     void run();
 
-    /** Returns whether {@link #turn} has work to do. Thread: any. */
+    /** Returns whether {@link #runOnce} has work to do. Thread: any. */
     boolean hasWork();
 
     /** Runs one iteration without waiting for more work. Thread: this worker's. */
-    void turn();
+    void runOnce();
 }

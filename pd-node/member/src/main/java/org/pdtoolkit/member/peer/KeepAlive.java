@@ -24,10 +24,10 @@ final class KeepAlive extends IdleStateHandler {
     private static final int FRAMES_PER_SILENCE = 4;
 
     /** Signals that nothing was received within the timeout. */
-    static final class SilenceException extends IOException {
+    static final class IdleTimeoutException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        SilenceException(long millis) {
+        IdleTimeoutException(long millis) {
             super("nothing received for " + millis + " ms");
         }
     }
@@ -41,7 +41,7 @@ final class KeepAlive extends IdleStateHandler {
     }
 
     /** Enables sending keep-alive frames while the connection is idle. */
-    KeepAlive speak() {
+    KeepAlive enablePings() {
         speaking = true;
         return this;
     }
@@ -49,15 +49,15 @@ final class KeepAlive extends IdleStateHandler {
     @Override
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
         if (event.state() == IdleState.READER_IDLE) {
-            context.fireExceptionCaught(new SilenceException(silenceMillis));
+            context.fireExceptionCaught(new IdleTimeoutException(silenceMillis));
             context.close();
         } else if (speaking) {
-            say(context);
+            ping(context);
         }
     }
 
     /** Sends a keep-alive frame now. */
-    static void say(ChannelHandlerContext context) {
+    static void ping(ChannelHandlerContext context) {
         context.channel()
                 .writeAndFlush(PeerFrame.empty(context.alloc(), PeerFrame.Type.ALIVE))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -32,23 +32,23 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
     private static final int PATIENCE_MILLIS = 500;
 
     /** A blocking resolver. Outside tests, this is the system resolver with its cache. */
-    interface Names {
+    interface HostResolver {
         InetAddress address(String host) throws UnknownHostException;
     }
 
-    private final Names names;
+    private final HostResolver names;
     private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<InetAddress>> underWay = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newCachedThreadPool(new DefaultThreadFactory("peer-names", true));
 
-    NameLookup(Names names) {
+    NameLookup(HostResolver names) {
         this.names = names;
     }
 
     @Override
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-        return new InetSocketAddressResolver(executor, new OffLoop(executor));
+        return new InetSocketAddressResolver(executor, new AsyncResolver(executor));
     }
 
     @Override
@@ -92,10 +92,10 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         }
     }
 
-    private final class OffLoop extends InetNameResolver {
+    private final class AsyncResolver extends InetNameResolver {
         private final EventExecutor loop;
 
-        OffLoop(EventExecutor executor) {
+        AsyncResolver(EventExecutor executor) {
             super(executor);
             this.loop = executor;
         }

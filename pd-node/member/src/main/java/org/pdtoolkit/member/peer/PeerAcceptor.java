@@ -18,7 +18,7 @@ import org.pdtoolkit.raft.MessageType;
 /** The server side of a peer connection. Validates the caller, then forwards its messages. */
 final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     /** Event fired after a membership change, to check whether the caller has been removed. */
-    static final Object JUDGE = new Object();
+    static final Object MEMBERS_CHANGED = new Object();
 
     private static final Logger LOG = LogManager.getLogger(PeerAcceptor.class);
 
@@ -29,7 +29,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final PeerHandler handler;
     private final Executor snapshotExecutor;
     private final LogLimiter limiter;
-    private final PeerTransport.Patience patience;
+    private final PeerTransport.Timeouts patience;
     private final Consumer<Hello> strangers;
     private Hello hello;
 
@@ -47,7 +47,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             PeerHandler handler,
             Executor snapshotExecutor,
             LogLimiter limiter,
-            PeerTransport.Patience patience,
+            PeerTransport.Timeouts patience,
             Consumer<Hello> strangers) {
         super(false);
         this.strangers = strangers;
@@ -89,7 +89,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             frame.payload().release();
         } else if (hello == null) {
             try {
-                greet(context, frame);
+                handleHello(context, frame);
             } finally {
                 frame.payload().release();
             }
@@ -110,19 +110,19 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event != JUDGE) {
+        if (event != MEMBERS_CHANGED) {
             context.fireUserEventTriggered(event);
-        } else if (hello != null && !ended && handler.isDismissed(hello.from())) {
+        } else if (hello != null && !ended && handler.shouldRejectAsRemoved(hello.from())) {
             refuse(context, hello, Refusal.REMOVED);
         }
     }
 
-    private void greet(ChannelHandlerContext context, PeerFrame frame) {
+    private void handleHello(ChannelHandlerContext context, PeerFrame frame) {
         if (frame.type() != PeerFrame.Type.HELLO) {
             throw new IllegalArgumentException("first frame is " + frame.type() + ", not HELLO");
         }
         Hello caller = Hello.decode(frame.payload());
-        Refusal refusal = judge(caller);
+        Refusal refusal = validate(caller);
         if (refusal != null) {
             refuse(context, caller, refusal);
             return;
@@ -155,14 +155,14 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         }
     }
 
-    private Refusal judge(Hello caller) {
+    private Refusal validate(Hello caller) {
         if (caller.clusterId() != self.clusterId()) {
             return Refusal.WRONG_CLUSTER;
         }
         if (caller.to() != self.memberId()) {
             return Refusal.WRONG_MEMBER;
         }
-        if (handler.isDismissed(caller.from())) {
+        if (handler.shouldRejectAsRemoved(caller.from())) {
             return Refusal.REMOVED;
         }
         long mine = handler.incarnation();
@@ -193,7 +193,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private void keepAlive(ChannelHandlerContext context) {
         if (!keptAlive) {
             keptAlive = true;
-            context.pipeline().addFirst(new KeepAlive(patience.silenceMillis()).speak());
+            context.pipeline().addFirst(new KeepAlive(patience.silenceMillis()).enablePings());
         }
     }
 

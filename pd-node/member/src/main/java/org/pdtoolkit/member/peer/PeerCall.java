@@ -76,7 +76,7 @@ final class PeerCall implements AutoCloseable {
         return socket;
     }
 
-    Welcome greet(Hello hello) throws IOException {
+    Welcome sendHello(Hello hello) throws IOException {
         if (socket instanceof SSLSocket secure) {
             handshake(secure);
         }

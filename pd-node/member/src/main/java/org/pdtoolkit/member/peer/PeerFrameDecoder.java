@@ -13,10 +13,10 @@ import java.util.List;
  */
 final class PeerFrameDecoder extends ByteToMessageDecoder {
     /** Signals that a connection does not start with the peer protocol's preface. */
-    static final class NotAPeer extends DecoderException {
+    static final class InvalidPrefaceException extends DecoderException {
         private static final long serialVersionUID = 1L;
 
-        NotAPeer() {
+        InvalidPrefaceException() {
             super("the connection does not start with the peer protocol's preface");
         }
     }
@@ -91,7 +91,7 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
                     http.takeOver(context);
                     return false;
                 }
-                throw new NotAPeer();
+                throw new InvalidPrefaceException();
             }
         }
         if (have < PeerFrame.PREFACE.length) {

@@ -28,7 +28,7 @@ public interface PeerHandler {
     void onSnapshotSent(long peer, boolean success);
 
     /** Reports that {@code peer} knows attributes that this member has published. */
-    void onKnownTo(long peer);
+    void onAlreadyPublished(long peer);
 
     /**
      * Returns how long this member withholds its vote after hearing from a leader, in milliseconds
@@ -46,7 +46,7 @@ public interface PeerHandler {
      * on a learner. On a voter it becomes true after a grace period, in which the removed member
      * may still be needed.
      */
-    boolean isDismissed(long id);
+    boolean shouldRejectAsRemoved(long id);
 
     /** Reports that {@code peer} has rejected this member as removed. */
     void onRemoved(long peer);

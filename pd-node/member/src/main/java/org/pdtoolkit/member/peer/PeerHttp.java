@@ -68,12 +68,12 @@ final class PeerHttp {
         pipeline.remove(PeerAcceptor.class);
         pipeline.addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(REQUEST_BYTES_MAX))
-                .addLast(new Pages());
+                .addLast(new RequestHandler());
         // Remove the decoder last, because removal passes its buffered bytes to the next handler.
         pipeline.remove(decoder.handler());
     }
 
-    private final class Pages extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         private boolean answered;
 
         @Override
@@ -85,15 +85,15 @@ final class PeerHttp {
             String path = new QueryStringDecoder(request.uri()).path();
             boolean get = request.method().equals(HttpMethod.GET);
             if (request.decoderResult().isFailure()) {
-                answer(context, HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, WRONG_PORT);
+                respond(context, HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, WRONG_PORT);
             } else if (path.equals("/members") && get) {
-                answer(context, HttpResponseStatus.OK, JSON, members(handler.members()));
+                respond(context, HttpResponseStatus.OK, JSON, members(handler.members()));
             } else if (path.equals("/version") && get) {
-                answer(context, HttpResponseStatus.OK, JSON, handler.versionJson());
+                respond(context, HttpResponseStatus.OK, JSON, handler.versionJson());
             } else if (path.startsWith(PROMOTE) && request.method().equals(HttpMethod.POST)) {
                 promote(context, path.substring(PROMOTE.length()));
             } else {
-                answer(context, HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, WRONG_PORT);
+                respond(context, HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, WRONG_PORT);
             }
         }
 
@@ -102,7 +102,7 @@ final class PeerHttp {
             try {
                 learner = Long.parseUnsignedLong(id);
             } catch (NumberFormatException e) {
-                answer(
+                respond(
                         context,
                         HttpResponseStatus.NOT_FOUND,
                         TEXT,
@@ -119,16 +119,16 @@ final class PeerHttp {
         private void promoted(
                 ChannelHandlerContext context, List<Member> members, Throwable failure) {
             if (failure == null) {
-                answer(context, HttpResponseStatus.OK, JSON, members(members));
+                respond(context, HttpResponseStatus.OK, JSON, members(members));
                 return;
             }
             Throwable cause = KvException.unwrapped(failure);
             // The caller is another pd-node, which parses the error name.
             String text = cause instanceof KvException e ? e.error().name() : cause.toString();
-            answer(context, HttpResponseStatus.PRECONDITION_FAILED, TEXT, text);
+            respond(context, HttpResponseStatus.PRECONDITION_FAILED, TEXT, text);
         }
 
-        private void answer(
+        private void respond(
                 ChannelHandlerContext context,
                 HttpResponseStatus status,
                 String type,

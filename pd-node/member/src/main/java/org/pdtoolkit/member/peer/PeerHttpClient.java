@@ -127,15 +127,15 @@ public final class PeerHttpClient {
                 case "id" -> id = parser.getBigIntegerValue().longValue();
                 case "name" -> name = parser.getText();
                 case "isLearner" -> learner = parser.getBooleanValue();
-                case "peerURLs" -> peers = texts(parser);
-                case "clientURLs" -> clients = texts(parser);
+                case "peerURLs" -> peers = readStrings(parser);
+                case "clientURLs" -> clients = readStrings(parser);
                 default -> parser.skipChildren();
             }
         }
         return new Member(id, name, peers, clients, learner);
     }
 
-    private static List<String> texts(JsonParser parser) throws IOException {
+    private static List<String> readStrings(JsonParser parser) throws IOException {
         expect(parser.currentToken(), JsonToken.START_ARRAY);
         List<String> texts = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {

@@ -67,7 +67,7 @@ final class PeerLink {
     /**
      * Whether to log the next successful connection: true at first and after a logged disconnect.
      */
-    private boolean newsOfPeer = true;
+    private boolean logNextConnect = true;
 
     /** Frames queued by {@link #send} until {@link #flush}. Thread: consensus. */
     private final List<ByteBuf> unsent = new ArrayList<>();
@@ -222,7 +222,7 @@ final class PeerLink {
             handler.onUnreachable(peer);
             if (stream == PeerFrame.Stream.CONTROL && limiter.allow("lost-" + peer)) {
                 LOG.warn("peer lost: peer={} cause=\"{}\"", handler.nameOf(peer), failure);
-                newsOfPeer = true;
+                logNextConnect = true;
             }
         }
         loop.schedule(this::dial, backoffMillis, TimeUnit.MILLISECONDS);
@@ -235,10 +235,10 @@ final class PeerLink {
         readyNanos = System.nanoTime();
         ready = channel;
         failure = CLOSED;
-        if (stream == PeerFrame.Stream.CONTROL && newsOfPeer) {
+        if (stream == PeerFrame.Stream.CONTROL && logNextConnect) {
             dialFailures.clear();
             LOG.info("peer connected: peer={} url={}", handler.nameOf(peer), url);
-            newsOfPeer = false;
+            logNextConnect = false;
         }
     }
 
@@ -327,12 +327,12 @@ final class PeerLink {
 
         private void welcome(ChannelHandlerContext context, ByteBuf answer) {
             if (answer.readUnsignedByte() != 0) {
-                handler.onKnownTo(peer);
+                handler.onAlreadyPublished(peer);
             }
             handler.onPromise(peer, answer.readInt());
             if (answer.isReadable()) {
-                keepAlive.speak();
-                KeepAlive.say(context);
+                keepAlive.enablePings();
+                KeepAlive.ping(context);
             } else {
                 // The peer runs an earlier version that sends no keep-alive frames.
                 context.pipeline().remove(keepAlive);

@@ -51,7 +51,7 @@ public final class PeerTransport implements PeerNetwork {
     /**
      * Maximum number of peers outside the local member list. Far more than a real cluster needs.
      */
-    private static final int STRANGERS_MAX = 64;
+    private static final int UNKNOWN_PEERS_MAX = 64;
 
     /**
      * TLS settings of the peer port.
@@ -70,8 +70,8 @@ public final class PeerTransport implements PeerNetwork {
      * @param silenceMillis read timeout after which a connection is considered dead. Above 5 s,
      *     TCP's retransmission backoff would determine how soon a recovered peer is reachable
      */
-    record Patience(int handshakeMillis, int snapshotMillis, int silenceMillis) {
-        static final Patience DEFAULT = new Patience(3_000, 10_000, 4_000);
+    record Timeouts(int handshakeMillis, int snapshotMillis, int silenceMillis) {
+        static final Timeouts DEFAULT = new Timeouts(3_000, 10_000, 4_000);
     }
 
     private record Peer(List<URI> urls, PeerLink control, PeerLink bulk) {}
@@ -79,7 +79,7 @@ public final class PeerTransport implements PeerNetwork {
     private final PeerIdentity self;
     private final PeerHandler handler;
     private final PeerTls tls;
-    private final Patience patience;
+    private final Timeouts patience;
     private final EventLoopGroup group;
     private final ExecutorService snapshotReceivers;
     private final SnapshotSender snapshots;
@@ -92,7 +92,7 @@ public final class PeerTransport implements PeerNetwork {
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
     /** The peers that are not in the local member list. */
-    private final Set<Long> strangers = new HashSet<>();
+    private final Set<Long> unknownPeers = new HashSet<>();
 
     /** Runs the occasional blocking HTTP request to the leader. */
     private final ExecutorService requests =
@@ -107,15 +107,15 @@ public final class PeerTransport implements PeerNetwork {
      * @param tls {@code null} for plaintext
      */
     public PeerTransport(PeerIdentity self, PeerHandler handler, PeerTls tls) {
-        this(self, handler, tls, Patience.DEFAULT, InetAddress::getByName);
+        this(self, handler, tls, Timeouts.DEFAULT, InetAddress::getByName);
     }
 
     PeerTransport(
             PeerIdentity self,
             PeerHandler handler,
             PeerTls tls,
-            Patience patience,
-            NameLookup.Names names) {
+            Timeouts patience,
+            NameLookup.HostResolver names) {
         this.self = self;
         this.handler = handler;
         this.tls = tls;
@@ -201,11 +201,11 @@ public final class PeerTransport implements PeerNetwork {
                                     snapshotReceivers,
                                     limiter,
                                     patience,
-                                    PeerTransport.this::onStranger));
+                                    PeerTransport.this::onUnknownPeer));
         }
     }
 
-    private void onStranger(Hello caller) {
+    private void onUnknownPeer(Hello caller) {
         List<URI> urls = new ArrayList<>();
         for (String url : caller.urls()) {
             try {
@@ -219,25 +219,25 @@ public final class PeerTransport implements PeerNetwork {
 
     @Override
     public synchronized void addPeer(long id, List<URI> urls) {
-        boolean reachable = urls.stream().allMatch(u -> MemberUrl.isReadable(u.toString()));
+        boolean reachable = urls.stream().allMatch(u -> MemberUrl.isValid(u.toString()));
         if (id == self.memberId()
                 || urls.isEmpty()
                 || !reachable
                 || closed
                 || peers.containsKey(id)
-                || strangers.size() >= STRANGERS_MAX) {
+                || unknownPeers.size() >= UNKNOWN_PEERS_MAX) {
             return;
         }
-        strangers.add(id);
+        unknownPeers.add(id);
         peers.put(id, open(id, urls));
     }
 
     @Override
     public synchronized void setPeers(Map<Long, List<URI>> members) {
-        strangers.removeIf(id -> members.containsKey(id) || handler.isDismissed(id));
+        unknownPeers.removeIf(id -> members.containsKey(id) || handler.shouldRejectAsRemoved(id));
         for (Map.Entry<Long, Peer> known : peers.entrySet()) {
             if (!members.containsKey(known.getKey())
-                    && !strangers.contains(known.getKey())
+                    && !unknownPeers.contains(known.getKey())
                     && peers.remove(known.getKey()) != null) {
                 known.getValue().control().close();
                 known.getValue().bulk().close();
@@ -258,7 +258,8 @@ public final class PeerTransport implements PeerNetwork {
                     }
                 });
         // Notify connected peers that have been removed.
-        callers.forEach(caller -> caller.pipeline().fireUserEventTriggered(PeerAcceptor.JUDGE));
+        callers.forEach(
+                caller -> caller.pipeline().fireUserEventTriggered(PeerAcceptor.MEMBERS_CHANGED));
     }
 
     private Peer open(long id, List<URI> urls) {
@@ -348,7 +349,7 @@ public final class PeerTransport implements PeerNetwork {
         int millis =
                 tls == null ? timeoutMillis : Math.max(timeoutMillis, patience.handshakeMillis());
         try (PeerCall call = PeerCall.connect(url, sockets(), millis)) {
-            return call.greet(hello(PeerFrame.Stream.PROBE, peer)).published();
+            return call.sendHello(hello(PeerFrame.Stream.PROBE, peer)).published();
         }
     }
 

@@ -63,7 +63,7 @@ final class SnapshotSender {
     private boolean deliver(Message message, List<URI> urls) {
         long started = System.nanoTime();
         try (PeerHandler.SnapshotSource source = handler.openSnapshot();
-                Watched watched = reach(message.to(), urls)) {
+                WatchedCall watched = connect(message.to(), urls)) {
             PeerCall call = watched.call;
             Message actual = message.toBuilder().snapshot(source.snapshot()).build();
             call.send(PeerFrame.Type.MESSAGE, out -> MessageCodec.encode(actual, out));
@@ -93,13 +93,13 @@ final class SnapshotSender {
     }
 
     /** Connects to the peer and completes the handshake. */
-    private Watched reach(long peer, List<URI> urls) throws IOException {
+    private WatchedCall connect(long peer, List<URI> urls) throws IOException {
         List<String> causes = new ArrayList<>();
         for (URI url : urls) {
-            Watched watched = null;
+            WatchedCall watched = null;
             try {
-                watched = new Watched(PeerCall.connect(url, tls, patienceMillis));
-                watched.call.greet(greeting.apply(peer));
+                watched = new WatchedCall(PeerCall.connect(url, tls, patienceMillis));
+                watched.call.sendHello(greeting.apply(peer));
                 return watched;
             } catch (IOException e) {
                 causes.add(url + ": " + e.getMessage());
@@ -115,11 +115,11 @@ final class SnapshotSender {
      * Aborts a connection whose write stalls, for example on a paused peer. Java sockets have no
      * write timeout.
      */
-    private final class Watched implements AutoCloseable {
+    private final class WatchedCall implements AutoCloseable {
         private final PeerCall call;
         private final Future<?> check;
 
-        Watched(PeerCall call) {
+        WatchedCall(PeerCall call) {
             this.call = call;
             calls.add(call);
             if (closed) {

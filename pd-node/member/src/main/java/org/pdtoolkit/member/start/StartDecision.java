@@ -53,7 +53,7 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
         StartDecision decision =
                 origin instanceof ColdStart.Joining joining
                         ? join(joining)
-                        : found(options, (InitialCluster) origin);
+                        : bootstrap(options, (InitialCluster) origin);
         log.metadata()
                 .map(ClusterIdentity::decode)
                 .filter(stored -> !stored.equals(decision.identity()))
@@ -64,7 +64,7 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
         return decision;
     }
 
-    private static StartDecision found(NodeOptions options, InitialCluster founding) {
+    private static StartDecision bootstrap(NodeOptions options, InitialCluster founding) {
         List<Member> members = ClusterIdentity.membersOf(founding);
         Member self =
                 members.stream()

@@ -196,7 +196,7 @@ class RaftLogTest {
 
     @ParameterizedTest
     @MethodSource("commits")
-    void restartsBehindWhatIsApplied(long commit, long appliedIndex, long expected) {
+    void restartsAfterTheAppliedIndex(long commit, long appliedIndex, long expected) {
         log().append(hard(4, commit), entries(1, 1, 6), true);
         RaftStorage.InitialState initial =
                 new RaftLog(store, applied(appliedIndex, 1)).initialState();
@@ -238,7 +238,7 @@ class RaftLogTest {
     }
 
     @Test
-    void aSnapshotStandsWhereTheStoreIs() {
+    void aSnapshotHasTheAppliedIndexOfTheStore() {
         RaftLog log = filled();
         assertEquals(Kind.SNAPSHOT_TEMPORARILY_UNAVAILABLE, refusal(log::snapshot));
         log.applied(applied(8, 2));

@@ -19,8 +19,8 @@ class EarlyMessagesTest {
         "FOLLOWER, APP_RESP, true, false",
         "FOLLOWER, VOTE_RESP, true, false",
     })
-    void onlyWhatPromisesNothingLeavesBeforeItIsWritten(
+    void onlySafeMessagesAreSentBeforeTheDiskWrite(
             Role role, MessageType type, boolean logWritten, boolean early) {
-        assertEquals(early, EarlyMessages.mayLeave(role, type, logWritten));
+        assertEquals(early, EarlyMessages.maySendEarly(role, type, logWritten));
     }
 }

@@ -47,7 +47,7 @@ class VoterPromiseTest {
             """)
     void withholdsVoteRequestsForOneTimeout(MessageType type, long age, boolean admitted) {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(50);
+        promise.renew(50);
         ticks(promise, TICKS, 50);
         assertEquals(admitted, promise.admits(message(type), 50 + age));
     }
@@ -58,9 +58,9 @@ class VoterPromiseTest {
     }
 
     @Test
-    void theMarkOfATransferPasses() {
+    void aTransferVoteRequestIsNotDeferred() {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(0);
+        promise.renew(0);
         Message marked =
                 message(MessageType.VOTE).toBuilder()
                         .context(
@@ -92,15 +92,15 @@ class VoterPromiseTest {
     @Test
     void hearingAgainStartsTheTimeAgain() {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(0);
-        promise.heard(900);
+        promise.renew(0);
+        promise.renew(900);
         assertFalse(promise.admits(message(MessageType.VOTE), 1_500));
     }
 
     @Test
     void anEarlyRequestIsAnsweredWhenTimeAndTicksAreOver() {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(0);
+        promise.renew(0);
         Message early = message(MessageType.PRE_VOTE);
         assertFalse(promise.admits(early, 900));
         ticks(promise, TICKS, 999);
@@ -111,7 +111,7 @@ class VoterPromiseTest {
     @Test
     void timeAloneIsNotEnoughForTheCore() {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(0);
+        promise.renew(0);
         ticks(promise, TICKS - 2, 900);
         Message early = message(MessageType.PRE_VOTE);
         assertFalse(promise.admits(early, 1_000));
@@ -120,11 +120,11 @@ class VoterPromiseTest {
     }
 
     @Test
-    void aLeaderThatSpeaksAgainVoidsWhatWasWithheld() {
+    void aLeaderMessageDiscardsDeferredRequests() {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
-        promise.heard(0);
+        promise.renew(0);
         promise.admits(message(MessageType.PRE_VOTE), 900);
-        promise.heard(950);
+        promise.renew(950);
         ticks(promise, 2 * TICKS, 10_000);
     }
 }

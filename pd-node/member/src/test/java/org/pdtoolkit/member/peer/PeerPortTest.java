@@ -27,14 +27,14 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerFrame.Stream;
 import org.pdtoolkit.member.peer.PeerFrame.Type;
-import org.pdtoolkit.member.peer.PeerTransport.Patience;
+import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /** Tests how the peer port of member 1 handles valid and invalid callers. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerPortTest {
-    private static final Patience LONG = new Patience(60_000, 10_000, 10_000);
+    private static final Timeouts LONG = new Timeouts(60_000, 10_000, 10_000);
     private static final int HANDSHAKE_MILLIS = 150;
 
     private TestPeer peer;
@@ -61,7 +61,7 @@ class PeerPortTest {
     private void assertStillServes() throws Exception {
         peer.assertNoMessage();
         try (RawPeer honest = call()) {
-            honest.hello(Stream.CONTROL, 2, 1).say(heartbeat(2, 1)).flush().expect(Type.WELCOME);
+            honest.hello(Stream.CONTROL, 2, 1).queue(heartbeat(2, 1)).flush().expect(Type.WELCOME);
             assertEquals(heartbeat(2, 1), TestPeer.next(peer.messages));
         }
     }
@@ -95,8 +95,8 @@ class PeerPortTest {
                         100,
                         List.of());
         try (RawPeer caller = call()) {
-            caller.preface().say(RawPeer.frame(Type.HELLO, hello::encode)).flush();
-            RawPeer.Answer answer = caller.answer();
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
+            RawPeer.ReceivedFrame answer = caller.answer();
             if (refusal == null) {
                 assertEquals(Type.WELCOME, answer.type());
                 return;
@@ -109,21 +109,21 @@ class PeerPortTest {
     }
 
     @Test
-    void aMemberThatDoesNotKnowItsDataYetRefusesNobodyForIt() throws Exception {
+    void theIncarnationIsNotCheckedWhileItIsUnknown() throws Exception {
         Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 8, 2, 1, 100, List.of());
         try (RawPeer caller = call()) {
-            caller.preface().say(RawPeer.frame(Type.HELLO, hello::encode)).flush();
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
             caller.expect(Type.WELCOME);
         }
     }
 
     @Test
-    void nothingCountsBehindARefusal() throws Exception {
+    void framesAfterARejectionAreIgnored() throws Exception {
         peer.removed.add(4L);
         try (RawPeer caller = call()) {
             caller.hello(Stream.CONTROL, 4, 1);
             Hello good = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 0, 2, 1, 100, List.of());
-            caller.say(RawPeer.frame(Type.HELLO, good::encode)).say(heartbeat(2, 1)).flush();
+            caller.queue(RawPeer.frame(Type.HELLO, good::encode)).queue(heartbeat(2, 1)).flush();
             caller.expect(Type.REFUSED).expectClosed();
         }
         assertStillServes();
@@ -140,7 +140,7 @@ class PeerPortTest {
             System.arraycopy(PeerFrame.PREFACE, 0, garbage, 0, good);
             garbage[good] = (byte) (PeerFrame.PREFACE[good] ^ 0x40);
             try (RawPeer caller = call()) {
-                caller.say(garbage).flush().expectClosed();
+                caller.queue(garbage).flush().expectClosed();
             }
         }
         assertStillServes();
@@ -155,7 +155,7 @@ class PeerPortTest {
             })
     void anHttpClientIsToldWhereItIs(String request) throws Exception {
         try (RawPeer caller = call()) {
-            caller.say(request.getBytes(StandardCharsets.US_ASCII)).flush();
+            caller.queue(request.getBytes(StandardCharsets.US_ASCII)).flush();
             String answer = new String(caller.untilClosed(), StandardCharsets.US_ASCII);
             assertTrue(answer.startsWith("HTTP/1.1 421 "), answer);
             assertTrue(answer.contains("client-urls"), answer);
@@ -174,7 +174,7 @@ class PeerPortTest {
             byte[] damaged = frame.clone();
             damaged[at] ^= 0x10;
             try (RawPeer caller = call()) {
-                caller.hello(Stream.CONTROL, 2, 1).say(damaged).say(heartbeat(2, 1)).flush();
+                caller.hello(Stream.CONTROL, 2, 1).queue(damaged).queue(heartbeat(2, 1)).flush();
                 caller.expect(Type.WELCOME).expectClosed();
             }
         }
@@ -195,10 +195,9 @@ class PeerPortTest {
             0           | 8
             0           | 255
             """)
-    void aHeaderThatCannotBeEndsTheConnectionBeforeItsPayload(int length, int type)
-            throws Exception {
+    void anInvalidHeaderClosesTheConnectionBeforeItsPayload(int length, int type) throws Exception {
         try (RawPeer caller = call()) {
-            caller.hello(Stream.CONTROL, 2, 1).say(RawPeer.header(length, type, 0)).flush();
+            caller.hello(Stream.CONTROL, 2, 1).queue(RawPeer.header(length, type, 0)).flush();
             caller.expect(Type.WELCOME).expectClosed();
         }
         assertStillServes();
@@ -209,7 +208,7 @@ class PeerPortTest {
     void theFirstFrameIsNoLargerThanAHello() throws Exception {
         try (RawPeer caller = call()) {
             int length = Hello.BYTES_MAX + 1;
-            caller.preface().say(RawPeer.header(length, Type.HELLO.ordinal(), 0)).flush();
+            caller.preface().queue(RawPeer.header(length, Type.HELLO.ordinal(), 0)).flush();
             caller.expectClosed();
         }
         assertStillServes();
@@ -220,8 +219,8 @@ class PeerPortTest {
     void theFirstFrameIsAHello(Type type) throws Exception {
         try (RawPeer caller = call()) {
             Hello good = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 0, 2, 1, 100, List.of());
-            caller.preface().say(type).say(RawPeer.frame(Type.HELLO, good::encode));
-            caller.say(heartbeat(2, 1)).flush().expectClosed();
+            caller.preface().queue(type).queue(RawPeer.frame(Type.HELLO, good::encode));
+            caller.queue(heartbeat(2, 1)).flush().expectClosed();
         }
         assertStillServes();
     }
@@ -233,7 +232,7 @@ class PeerPortTest {
             names = {"MESSAGE", "ALIVE"})
     void aMessageStreamCarriesMessagesOnly(Type type) throws Exception {
         try (RawPeer caller = call()) {
-            caller.hello(Stream.BULK, 2, 1).say(type).say(heartbeat(2, 1)).flush();
+            caller.hello(Stream.BULK, 2, 1).queue(type).queue(heartbeat(2, 1)).flush();
             caller.expect(Type.WELCOME).expectClosed();
         }
         assertStillServes();
@@ -259,11 +258,11 @@ class PeerPortTest {
             READ_INDEX      | 4    | 1  | false
             PROP            | 3    | 2  | false
             """)
-    void aMessageComesFromWhomItSays(MessageType type, long from, long to, boolean delivered)
-            throws Exception {
+    void theSenderAndReceiverOfAMessageAreValidated(
+            MessageType type, long from, long to, boolean delivered) throws Exception {
         Message message = Message.builder(type).from(from).to(to).term(3).build();
         try (RawPeer caller = call()) {
-            caller.hello(Stream.CONTROL, 2, 1).say(message).say(heartbeat(2, 1)).flush();
+            caller.hello(Stream.CONTROL, 2, 1).queue(message).queue(heartbeat(2, 1)).flush();
             caller.expect(Type.WELCOME);
             if (delivered) {
                 assertEquals(message, TestPeer.next(peer.messages));
@@ -277,9 +276,9 @@ class PeerPortTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "a trickle"})
-    void whoeverDoesNotGreetInTimeIsHungUpOn(String what) throws Exception {
+    void aConnectionWithoutAHelloTimesOut(String what) throws Exception {
         try (TestPeer impatient =
-                        new TestPeer(1, new Patience(HANDSHAKE_MILLIS, 1_000, 10_000), 1L, 2L);
+                        new TestPeer(1, new Timeouts(HANDSHAKE_MILLIS, 1_000, 10_000), 1L, 2L);
                 RawPeer greeted = new RawPeer(impatient.address());
                 RawPeer silent = new RawPeer(impatient.address())) {
             greeted.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
@@ -289,13 +288,13 @@ class PeerPortTest {
             } else {
                 silent.preface();
                 byte[] header = RawPeer.header(Hello.BYTES_MAX, Type.HELLO.ordinal(), 0);
-                silent.say(header).flush();
+                silent.queue(header).flush();
                 silent.expectClosed();
             }
             long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
             assertTrue(took >= HANDSHAKE_MILLIS / 2, "hung up after " + took + " ms");
             // The connection that sent its HELLO stays open beyond the handshake timeout.
-            greeted.say(heartbeat(2, 1)).flush();
+            greeted.queue(heartbeat(2, 1)).flush();
             assertEquals(heartbeat(2, 1), TestPeer.next(impatient.messages));
         }
     }
@@ -332,7 +331,7 @@ class PeerPortTest {
     @Test
     void aProbeEndsWithItsAnswer() throws Exception {
         try (RawPeer caller = call()) {
-            caller.hello(Stream.PROBE, 2, 1).say(heartbeat(2, 1)).flush();
+            caller.hello(Stream.PROBE, 2, 1).queue(heartbeat(2, 1)).flush();
             caller.expect(Type.WELCOME).expectClosed();
         }
         assertStillServes();
@@ -382,7 +381,7 @@ class PeerPortTest {
         assertEquals(peer.list, listing.members());
         try (RawPeer caller = call()) {
             String request = "GET /members HTTP/1.1\r\nHost: a\r\n\r\n";
-            caller.say(request.getBytes(StandardCharsets.US_ASCII)).flush();
+            caller.queue(request.getBytes(StandardCharsets.US_ASCII)).flush();
             String answer = new String(caller.untilClosed(), StandardCharsets.US_ASCII);
             assertTrue(answer.startsWith("HTTP/1.1 200 "), answer);
             assertTrue(answer.contains("{\"id\":18446744073709551615,\"peerURLs\":"), answer);
@@ -393,7 +392,8 @@ class PeerPortTest {
     @Test
     void theVersionIsTold() throws Exception {
         try (RawPeer caller = call()) {
-            caller.say("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII)).flush();
+            caller.queue("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII))
+                    .flush();
             String answer = new String(caller.untilClosed(), StandardCharsets.US_ASCII);
             assertTrue(answer.contains("\"etcdserver\":\""), answer);
         }
@@ -425,7 +425,7 @@ class PeerPortTest {
 
     /** This member's list may be out of date, and the unknown caller may be its leader. */
     @Test
-    void aStrangerOfThisClusterIsHeardAndAnswered() throws Exception {
+    void anUnknownPeerOfThisClusterIsAccepted() throws Exception {
         try (TestPeer stranger = new TestPeer(9, LONG, 1L)) {
             stranger.connect(peer);
             stranger.sendUntilReceived(heartbeat(9, 1), peer);

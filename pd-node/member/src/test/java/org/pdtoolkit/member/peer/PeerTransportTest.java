@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.peer.PeerFrame.Type;
-import org.pdtoolkit.member.peer.PeerTransport.Patience;
+import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.member.peer.TestPeer.Received;
 import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
 import org.pdtoolkit.raft.Entry;
@@ -38,7 +38,7 @@ import org.pdtoolkit.raft.MessageType;
 /** Tests messages and snapshots between two members. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerTransportTest {
-    private static final Patience PATIENCE = new Patience(10_000, 10_000, 10_000);
+    private static final Timeouts PATIENCE = new Timeouts(10_000, 10_000, 10_000);
     private static final int STALL_MILLIS = 300;
 
     private static Message heartbeat(long from, long to, long index) {
@@ -75,7 +75,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aNameThatIsNotAnsweredForHoldsUpNobodyElse() throws Exception {
+    void aSlowDnsLookupDoesNotDelayOtherPeers() throws Exception {
         try (TestPeer one = member(1);
                 TestPeer two = member(2)) {
             URI slow = URI.create("http://" + TestPeer.SLOW_HOST + ":1");
@@ -99,7 +99,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void whoeverIsConnectedWhenItIsRemovedIsToldAtOnce() throws Exception {
+    void aConnectedPeerIsNotifiedOfItsRemovalAtOnce() throws Exception {
         try (TestPeer one = member(1);
                 TestPeer two = member(2)) {
             one.connect(two);
@@ -298,7 +298,7 @@ class PeerTransportTest {
     void aSnapshotThatBreaksOffIsDiscarded() throws Exception {
         try (TestPeer two = member(2)) {
             try (RawPeer sender = snapshotStream(two)) {
-                sender.say(snapshot(1, 2)).say(Type.CHUNK, (byte) 1, (byte) 2).flush();
+                sender.queue(snapshot(1, 2)).queue(Type.CHUNK, (byte) 1, (byte) 2).flush();
                 sender.expect(Type.WELCOME);
             }
             Received received = TestPeer.next(two.snapshots);
@@ -312,12 +312,12 @@ class PeerTransportTest {
         try (TestPeer two = member(2);
                 RawPeer sender = snapshotStream(two)) {
             switch (first) {
-                case "HEARTBEAT" -> sender.say(heartbeat(1, 2, 0));
-                case "of another" -> sender.say(snapshot(3, 2));
-                case "to another" -> sender.say(snapshot(1, 3));
-                default -> sender.say(Type.valueOf(first));
+                case "HEARTBEAT" -> sender.queue(heartbeat(1, 2, 0));
+                case "of another" -> sender.queue(snapshot(3, 2));
+                case "to another" -> sender.queue(snapshot(1, 3));
+                default -> sender.queue(Type.valueOf(first));
             }
-            sender.say(snapshot(1, 2)).say(Type.END).flush();
+            sender.queue(snapshot(1, 2)).queue(Type.END).flush();
             sender.expect(Type.WELCOME).expectClosed();
             assertTrue(two.snapshots.isEmpty());
             two.assertNoMessage();
@@ -328,7 +328,7 @@ class PeerTransportTest {
     void aSecondSnapshotOnAStreamSpoilsTheFirst() throws Exception {
         try (TestPeer two = member(2);
                 RawPeer sender = snapshotStream(two)) {
-            sender.say(snapshot(1, 2)).say(snapshot(1, 2)).say(Type.END).flush();
+            sender.queue(snapshot(1, 2)).queue(snapshot(1, 2)).queue(Type.END).flush();
             sender.expect(Type.WELCOME).expectClosed();
             assertFalse(TestPeer.next(two.snapshots).complete());
             assertTrue(two.snapshots.isEmpty());
@@ -341,11 +341,11 @@ class PeerTransportTest {
         try (TestPeer two = member(2);
                 RawPeer sender = snapshotStream(two)) {
             two.roomBytes = 3;
-            sender.say(snapshot(1, 2))
-                    .say(Type.CHUNK, (byte) 1, (byte) 2)
-                    .say(Type.CHUNK, (byte) 3, (byte) 4)
-                    .say(Type.CHUNK, (byte) 5)
-                    .say(Type.END)
+            sender.queue(snapshot(1, 2))
+                    .queue(Type.CHUNK, (byte) 1, (byte) 2)
+                    .queue(Type.CHUNK, (byte) 3, (byte) 4)
+                    .queue(Type.CHUNK, (byte) 5)
+                    .queue(Type.END)
                     .flush();
             sender.expect(Type.WELCOME).expectClosed();
             Received received = TestPeer.next(two.snapshots);
@@ -358,7 +358,10 @@ class PeerTransportTest {
     void nothingIsAddedToACompleteSnapshot() throws Exception {
         try (TestPeer two = member(2);
                 RawPeer sender = snapshotStream(two)) {
-            sender.say(snapshot(1, 2)).say(Type.END).say(Type.CHUNK, (byte) 1).say(Type.END);
+            sender.queue(snapshot(1, 2))
+                    .queue(Type.END)
+                    .queue(Type.CHUNK, (byte) 1)
+                    .queue(Type.END);
             sender.flush().expect(Type.WELCOME).expect(Type.ACCEPTED);
             Received received = TestPeer.next(two.snapshots);
             assertTrue(received.complete());
@@ -372,7 +375,7 @@ class PeerTransportTest {
         damaged[damaged.length - 1] = 1;
         try (TestPeer two = member(2);
                 RawPeer sender = snapshotStream(two)) {
-            sender.say(snapshot(1, 2)).say(damaged).say(Type.END).flush();
+            sender.queue(snapshot(1, 2)).queue(damaged).queue(Type.END).flush();
             sender.expect(Type.WELCOME).expectClosed();
             assertFalse(TestPeer.next(two.snapshots).complete());
         }
@@ -403,7 +406,7 @@ class PeerTransportTest {
     /** A paused receiver stops reading, and must not block snapshots to other peers. */
     @Test
     void aReceiverThatStopsReadingIsGivenUp() throws Exception {
-        Patience patience = new Patience(10_000, STALL_MILLIS, 10_000);
+        Timeouts patience = new Timeouts(10_000, STALL_MILLIS, 10_000);
         try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestPeer one = new TestPeer(1, patience, 1L, 2L)) {
             one.content = PeerTransportTest::endless;

@@ -20,7 +20,7 @@ final class RawPeer implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 20_000;
 
     /** A received frame. */
-    record Answer(PeerFrame.Type type, byte[] payload) {}
+    record ReceivedFrame(PeerFrame.Type type, byte[] payload) {}
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
@@ -50,26 +50,26 @@ final class RawPeer implements AutoCloseable {
     }
 
     /** Queues bytes, which are later sent in one write. */
-    RawPeer say(byte[] bytes) {
+    RawPeer queue(byte[] bytes) {
         unsent.writeBytes(bytes);
         return this;
     }
 
-    RawPeer say(PeerFrame.Type type, byte... payload) {
-        return say(frame(type, out -> out.writeBytes(payload)));
+    RawPeer queue(PeerFrame.Type type, byte... payload) {
+        return queue(frame(type, out -> out.writeBytes(payload)));
     }
 
-    RawPeer say(Message message) {
-        return say(frame(PeerFrame.Type.MESSAGE, out -> MessageCodec.encode(message, out)));
+    RawPeer queue(Message message) {
+        return queue(frame(PeerFrame.Type.MESSAGE, out -> MessageCodec.encode(message, out)));
     }
 
     RawPeer hello(PeerFrame.Stream stream, long from, long to) {
         Hello hello = new Hello(stream, TestPeer.CLUSTER, 0, from, to, 100, List.of());
-        return preface().say(frame(PeerFrame.Type.HELLO, hello::encode));
+        return preface().queue(frame(PeerFrame.Type.HELLO, hello::encode));
     }
 
     RawPeer preface() {
-        return say(PeerFrame.PREFACE);
+        return queue(PeerFrame.PREFACE);
     }
 
     RawPeer flush() throws IOException {
@@ -83,11 +83,11 @@ final class RawPeer implements AutoCloseable {
         return this;
     }
 
-    Answer answer() throws IOException {
+    ReceivedFrame answer() throws IOException {
         int length = in.readInt();
         PeerFrame.Type type = PeerFrame.Type.of(in.readUnsignedByte());
         in.readInt();
-        return new Answer(type, in.readNBytes(length));
+        return new ReceivedFrame(type, in.readNBytes(length));
     }
 
     RawPeer expect(PeerFrame.Type type) throws IOException {

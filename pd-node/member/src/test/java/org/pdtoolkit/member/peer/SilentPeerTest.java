@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.peer.PeerFrame.Stream;
 import org.pdtoolkit.member.peer.PeerFrame.Type;
-import org.pdtoolkit.member.peer.PeerTransport.Patience;
+import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
@@ -39,7 +39,7 @@ import org.pdtoolkit.raft.MessageType;
 @Tag("slow")
 class SilentPeerTest {
     private static final int SILENCE_MILLIS = 400;
-    private static final Patience PATIENCE = new Patience(10_000, 10_000, SILENCE_MILLIS);
+    private static final Timeouts PATIENCE = new Timeouts(10_000, 10_000, SILENCE_MILLIS);
 
     private static Message heartbeat(long from, long to) {
         return Message.builder(MessageType.HEARTBEAT).from(from).to(to).term(1).build();
@@ -50,11 +50,11 @@ class SilentPeerTest {
     }
 
     /** Accepts connections, responds with the given WELCOME, and then stays silent. */
-    private static final class StandIn implements AutoCloseable {
+    private static final class SilentServer implements AutoCloseable {
         private final ServerSocket server;
         private final List<Socket> accepted = new ArrayList<>();
 
-        StandIn() throws IOException {
+        SilentServer() throws IOException {
             server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         }
 
@@ -80,7 +80,7 @@ class SilentPeerTest {
 
     @Test
     void aPeerThatSaysNothingIsLostAndDialledAgain() throws Exception {
-        try (StandIn silent = new StandIn();
+        try (SilentServer silent = new SilentServer();
                 TestPeer one = member(1)) {
             one.transport.setPeers(Map.of(2L, List.of(silent.url())));
             for (int stream = 0; stream < 2; stream++) {
@@ -97,14 +97,14 @@ class SilentPeerTest {
     void aCallerThatFallsSilentIsHungUpOn() throws Exception {
         try (TestPeer one = member(1);
                 RawPeer caller = new RawPeer(one.address())) {
-            caller.hello(Stream.CONTROL, 2, 1).say(Type.ALIVE).flush();
+            caller.hello(Stream.CONTROL, 2, 1).queue(Type.ALIVE).flush();
             caller.expect(Type.WELCOME).expect(Type.ALIVE);
             caller.untilClosed();
         }
     }
 
     @Test
-    void aStreamOnWhichNobodyHasAnythingToSayStaysUp() throws Exception {
+    void anIdleStreamStaysUp() throws Exception {
         try (TestPeer one = member(1);
                 TestPeer two = member(2)) {
             one.connect(two);
@@ -117,7 +117,7 @@ class SilentPeerTest {
     /** Earlier versions do not support ALIVE frames, and close the connection on unknown frames. */
     @Test
     void anEarlierVersionMayBeSilent() throws Exception {
-        try (StandIn earlier = new StandIn();
+        try (SilentServer earlier = new SilentServer();
                 TestPeer one = member(1);
                 RawPeer caller = new RawPeer(one.address())) {
             caller.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
@@ -127,7 +127,7 @@ class SilentPeerTest {
             }
             assertEquals(null, one.unreachable.poll(3 * SILENCE_MILLIS, TimeUnit.MILLISECONDS));
             assertEquals(1, one.transport.peersUp());
-            caller.say(heartbeat(2, 1)).flush();
+            caller.queue(heartbeat(2, 1)).flush();
             assertEquals(heartbeat(2, 1), TestPeer.next(one.messages));
         }
     }
@@ -156,8 +156,8 @@ class SilentPeerTest {
     @Test
     void theOldAddressServesWhileTheNameServerIsSilent() throws Exception {
         CompletableFuture<InetAddress> silence = new CompletableFuture<>();
-        NameLookup.Names names =
-                new NameLookup.Names() {
+        NameLookup.HostResolver names =
+                new NameLookup.HostResolver() {
                     private boolean asked;
 
                     @Override
@@ -236,10 +236,10 @@ class SilentPeerTest {
             Hello hello = new Hello(Stream.SNAPSHOT, TestPeer.CLUSTER, 0, 1, 2, 100, List.of());
             try (PeerCall call = PeerCall.connect(url, tls.getSocketFactory(), 10_000)) {
                 if (host.equals("127.0.0.1")) {
-                    call.greet(hello);
+                    call.sendHello(hello);
                 } else {
                     SSLException refused =
-                            assertThrows(SSLException.class, () -> call.greet(hello));
+                            assertThrows(SSLException.class, () -> call.sendHello(hello));
                     assertTrue(refused.getMessage().contains(host), refused.getMessage());
                 }
             }

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.member.peer.PeerTransport.Patience;
 import org.pdtoolkit.member.peer.PeerTransport.PeerTls;
+import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 
 /** Probes a peer that listens but is too busy to complete a TLS handshake, as a cold JVM is. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class SlowHandshakeTest {
     private static final int HANDSHAKE_RECORD = 22;
-    private static final Patience PATIENCE = new Patience(800, 10_000, 10_000);
+    private static final Timeouts PATIENCE = new Timeouts(800, 10_000, 10_000);
 
     private final TestPeer handler = new TestPeer(1, PATIENCE, 1L, 2L);
     private ServerSocket peer;

@@ -83,14 +83,14 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     volatile LongFunction<CompletableFuture<List<Member>>> promotion =
             learner -> CompletableFuture.failedFuture(new KvException(KvError.NOT_LEADER));
 
-    TestPeer(long id, PeerTransport.Patience patience, Long... members) {
+    TestPeer(long id, PeerTransport.Timeouts patience, Long... members) {
         this(id, patience, null, members);
     }
 
     /**
      * @param at where to listen, {@code null} for any free port
      */
-    TestPeer(long id, PeerTransport.Patience patience, InetSocketAddress at, Long... members) {
+    TestPeer(long id, PeerTransport.Timeouts patience, InetSocketAddress at, Long... members) {
         this.id = id;
         this.members.addAll(List.of(members));
         transport =
@@ -208,7 +208,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     }
 
     @Override
-    public void onKnownTo(long peer) {
+    public void onAlreadyPublished(long peer) {
         knownTo.add(peer);
     }
 
@@ -218,7 +218,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     }
 
     @Override
-    public boolean isDismissed(long member) {
+    public boolean shouldRejectAsRemoved(long member) {
         return removed.contains(member);
     }
 

@@ -55,7 +55,7 @@ public final class Progress {
     }
 
     /** Returns a copy that replaces this object if a configuration change is accepted. */
-    Progress successor() {
+    Progress copy() {
         return new Progress(this);
     }
 

@@ -138,7 +138,7 @@ public final class ProgressTracker {
             ids = base.ids;
             progress = new Progress[base.progress.length];
             for (int i = 0; i < progress.length; i++) {
-                progress[i] = base.progress[i].successor();
+                progress[i] = base.progress[i].copy();
             }
         }
 

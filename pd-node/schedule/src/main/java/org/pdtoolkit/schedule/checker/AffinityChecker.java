@@ -9,7 +9,7 @@ import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.schedule.cluster.AffinityGroup;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Neighbours;
+import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.Trail;
@@ -60,7 +60,7 @@ final class AffinityChecker {
     AffinityChecker(Cluster cluster, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         groups = cluster.affinity();
-        rules = new RuleChecker(cluster, new NoWaiting(), pendingMib);
+        rules = new RuleChecker(cluster, new NoOpRecheckQueue(), pendingMib);
         startedAt = cluster.now();
     }
 
@@ -68,19 +68,19 @@ final class AffinityChecker {
      * Discards pending-region updates. This class only uses the rule checker for trial checks, and
      * the real rule checker maintains the lists.
      */
-    private static final class NoWaiting implements Waiting {
+    private static final class NoOpRecheckQueue implements RecheckQueue {
         @Override
-        public void soon(long regionId) {
+        public void recheckSoon(long regionId) {
             // Ignored in trial checks.
         }
 
         @Override
-        public void forStores(long regionId) {
+        public void waitForStore(long regionId) {
             // Ignored in trial checks.
         }
 
         @Override
-        public void noLonger(long regionId) {
+        public void stopWaiting(long regionId) {
             // Ignored in trial checks.
         }
     }
@@ -94,7 +94,7 @@ final class AffinityChecker {
             trail.passedOver(NAME, Reason.REGION_UNHEALTHY, region.id(), 0);
             return List.of();
         }
-        AffinityGroup group = groups.look(region);
+        AffinityGroup group = groups.observe(region);
         if (group == null) {
             return List.of();
         }
@@ -102,20 +102,20 @@ final class AffinityChecker {
             trail.passedOver(NAME, Reason.REGION_NOT_MATCH_RULE, region.id(), 0);
             return List.of();
         }
-        if (groups.followed(group.id())
-                && !group.holds(region)
+        if (groups.enforced(group.id())
+                && !group.matches(region)
                 && !wellPlaced(moved(region, group))) {
             groups.release(group.id());
         }
-        if (!groups.followed(group.id())) {
+        if (!groups.enforced(group.id())) {
             groups.offer(group.id(), region);
-            group = groups.look(region);
+            group = groups.observe(region);
         }
-        if (!groups.followed(group.id())) {
+        if (!groups.enforced(group.id())) {
             trail.passedOver(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
             return List.of();
         }
-        return group.holds(region) ? merge(region, group, trail) : move(region, group, trail);
+        return group.matches(region) ? merge(region, group, trail) : move(region, group, trail);
     }
 
     /**
@@ -210,14 +210,14 @@ final class AffinityChecker {
                 || cluster.settings().count(Setting.MERGE_SCHEDULE_LIMIT) == 0) {
             return List.of();
         }
-        if (mergedLately(region)) {
+        if (recentlyMerged(region)) {
             trail.passedOver(NAME, Reason.RECENTLY_STARTED, region.id(), 0);
             return List.of();
         }
         Region target = null;
         for (Region neighbour : neighbours(region)) {
             if (neighbour != null
-                    && takes(neighbour, region, group, mib)
+                    && canMergeInto(neighbour, region, group, mib)
                     && (target == null || neighbour.flow().sizeMib() < target.flow().sizeMib())) {
                 target = neighbour;
             }
@@ -248,19 +248,19 @@ final class AffinityChecker {
         return neighbours;
     }
 
-    private boolean mergedLately(Region region) {
+    private boolean recentlyMerged(Region region) {
         merged.values().removeIf(at -> cluster.now() - at >= MERGED_MILLIS);
         return cluster.now() - startedAt < MERGED_MILLIS || merged.containsKey(region.id());
     }
 
-    private boolean takes(Region neighbour, Region region, AffinityGroup group, long mib) {
-        return group.equals(groups.look(neighbour))
-                && group.holds(neighbour)
+    private boolean canMergeInto(Region neighbour, Region region, AffinityGroup group, long mib) {
+        return group.equals(groups.observe(neighbour))
+                && group.matches(neighbour)
                 && neighbour.healthy()
-                && !mergedLately(neighbour)
+                && !recentlyMerged(neighbour)
                 && region.flow().sizeMib() + neighbour.flow().sizeMib() <= mib
                 && region.flow().keys() + neighbour.flow().keys() <= mib * RegionSizes.KEYS_PER_MIB
-                && Neighbours.adjoin(cluster, region, neighbour)
+                && MergeEligibility.adjoin(cluster, region, neighbour)
                 && wellPlaced(neighbour);
     }
 }

@@ -62,7 +62,7 @@ final class ChangedRanges {
             long until = ranges.remove(span);
             List<Region> regions =
                     until > cluster.now() ? cluster.regions().scan(span, left) : List.of();
-            regions.forEach(region -> pending.soon(region.id()));
+            regions.forEach(region -> pending.recheckSoon(region.id()));
             left -= Math.max(1, regions.size());
             Bytes reached =
                     regions.isEmpty() ? Bytes.EMPTY : regions.get(regions.size() - 1).endKey();

@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.checker;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The checkers of {@link RegionCheck}, each of which can be paused separately. */
+/** The checkers of {@link CheckerController}, each of which can be paused separately. */
 public enum Checker {
     JOINT_STATE("joint-state"),
     SPLIT("split"),

@@ -2,7 +2,7 @@ package org.pdtoolkit.schedule.checker;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Neighbours;
+import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.Trail;
@@ -50,7 +50,7 @@ final class MergeChecker {
 
     /** Returns the two operators of a merge, or an empty list if the region is not merged. */
     List<Operator> check(Region region, Trail trail) {
-        Reason reason = against(region);
+        Reason reason = rejectReason(region);
         if (reason != null) {
             trail.passedOver(NAME, reason, region.id(), 0);
             return List.of();
@@ -84,10 +84,10 @@ final class MergeChecker {
     }
 
     private long smallKeys() {
-        return RegionSizes.mergedKeys(cluster.settings());
+        return RegionSizes.maxMergeKeys(cluster.settings());
     }
 
-    private Reason against(Region region) {
+    private Reason rejectReason(Region region) {
         long interval = cluster.settings().millis(Setting.SPLIT_MERGE_INTERVAL);
         if (cluster.now() - startedAt < interval) {
             return Reason.RECENTLY_STARTED;
@@ -101,10 +101,10 @@ final class MergeChecker {
         if (region.flow().sizeMib() > smallMib() || region.flow().keys() > smallKeys()) {
             return Reason.REGION_TOO_LARGE;
         }
-        return troubled(region);
+        return checkRegionState(region);
     }
 
-    private Reason troubled(Region region) {
+    private Reason checkRegionState(Region region) {
         if (!region.healthy()) {
             return Reason.REGION_UNHEALTHY;
         }
@@ -119,30 +119,30 @@ final class MergeChecker {
      * neither is eligible.
      */
     private Region target(Region region, Trail trail) {
-        Region next = fitting(region, cluster.regions().next(region), trail);
+        Region next = eligibleNeighbour(region, cluster.regions().next(region), trail);
         if (cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {
             return next;
         }
-        Region previous = fitting(region, cluster.regions().previous(region), trail);
+        Region previous = eligibleNeighbour(region, cluster.regions().previous(region), trail);
         boolean smaller =
                 next == null
                         || (previous != null && previous.flow().sizeMib() < next.flow().sizeMib());
         return smaller ? previous : next;
     }
 
-    private Region fitting(Region region, Region neighbour, Trail trail) {
+    private Region eligibleNeighbour(Region region, Region neighbour, Trail trail) {
         if (neighbour == null) {
             return null;
         }
         Reason reason = null;
         if (splits.contains(neighbour.id())) {
             reason = Reason.REGION_RECENTLY_SPLIT;
-        } else if (!Neighbours.mayMerge(cluster, region, neighbour)) {
+        } else if (!MergeEligibility.mayMerge(cluster, region, neighbour)) {
             reason = Reason.REGION_BORDER;
-        } else if (leadsToLeavingStore(region, neighbour)) {
+        } else if (movesPeerToRemovingStore(region, neighbour)) {
             reason = Reason.STORE_REMOVING;
         } else {
-            reason = troubled(neighbour);
+            reason = checkRegionState(neighbour);
         }
         if (reason != null) {
             trail.passedOver(NAME, reason, neighbour.id(), 0);
@@ -151,7 +151,7 @@ final class MergeChecker {
     }
 
     /** Returns whether the merge would move a peer to a store that is being removed. */
-    private boolean leadsToLeavingStore(Region region, Region neighbour) {
+    private boolean movesPeerToRemovingStore(Region region, Region neighbour) {
         for (Peer peer : neighbour.peers()) {
             Store store = cluster.stores().get(peer.storeId());
             if ((store == null || store.removing()) && region.peerOn(peer.storeId()) == null) {

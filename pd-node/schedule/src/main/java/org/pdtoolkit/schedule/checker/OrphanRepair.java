@@ -40,7 +40,7 @@ final class OrphanRepair {
         Peer unhealthyPeer = null;
         for (RegionFit.RuleFit served : fit.rules()) {
             // An unsatisfied rule is repaired first, and has no peer for an orphan to replace.
-            unhealthyPeer = served.satisfied() ? firstSick(served.peers()) : null;
+            unhealthyPeer = served.satisfied() ? firstUnhealthy(served.peers()) : null;
             well = served.satisfied() && unhealthyPeer == null;
             if (!well) {
                 break;
@@ -50,11 +50,13 @@ final class OrphanRepair {
             // Prefer to replace a peer on an offline store. PD removes the orphan and then copies
             // the same data to another store.
             Peer leaving = firstLeaving();
-            Operator operator = leaving == null ? null : takeOver(leaving);
+            Operator operator = leaving == null ? null : replaceWithOrphan(leaving);
             return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
         }
         Operator operator =
-                unhealthyPeer == null || !silent(unhealthyPeer) ? null : takeOver(unhealthyPeer);
+                unhealthyPeer == null || !silent(unhealthyPeer)
+                        ? null
+                        : replaceWithOrphan(unhealthyPeer);
         if (operator == null && orphans.size() >= 2) {
             operator = removeSpare();
         }
@@ -71,9 +73,9 @@ final class OrphanRepair {
      * Returns the first peer that is down, pending or on a disconnected store, or null if all are
      * healthy.
      */
-    private Peer firstSick(List<Peer> peers) {
+    private Peer firstUnhealthy(List<Peer> peers) {
         for (Peer peer : peers) {
-            if (outOfTouch(peer) || unhealthy(peer)) {
+            if (disconnected(peer) || unhealthy(peer)) {
                 return peer;
             }
         }
@@ -95,14 +97,14 @@ final class OrphanRepair {
         return null;
     }
 
-    private boolean outOfTouch(Peer peer) {
+    private boolean disconnected(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         return store == null || store.disconnected(cluster.now());
     }
 
     /**
-     * Returns whether the peer's store has stopped sending heartbeats. Unlike {@link #outOfTouch},
-     * never returns true just because this PD leader is new.
+     * Returns whether the peer's store has stopped sending heartbeats. Unlike {@link
+     * #disconnected}, never returns true just because this PD leader is new.
      */
     private boolean silent(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
@@ -117,15 +119,15 @@ final class OrphanRepair {
      * Returns an operator that replaces {@code old} with a healthy orphan, or null if no orphan
      * fits.
      */
-    Operator takeOver(Peer old) {
+    Operator replaceWithOrphan(Peer old) {
         if (old.witness()) {
             return null;
         }
         for (Peer orphan : fit.orphans()) {
             if (unhealthy(orphan)
-                    || outOfTouch(orphan)
+                    || disconnected(orphan)
                     || orphan.witness()
-                    || !fit.replace(old.storeId(), cluster.stores().get(orphan.storeId()))) {
+                    || !fit.canReplace(old.storeId(), cluster.stores().get(orphan.storeId()))) {
                 continue;
             }
             if (orphan.isLearner() == old.isLearner()) {
@@ -154,7 +156,7 @@ final class OrphanRepair {
             }
             if (oneIsHealthy && fit.surplus() > 0) {
                 Peer lost =
-                        fit.orphans().stream().filter(this::outOfTouch).findFirst().orElse(null);
+                        fit.orphans().stream().filter(this::disconnected).findFirst().orElse(null);
                 return remove("remove-orphan-peer", lost == null ? orphan : lost);
             }
             oneIsHealthy = true;
@@ -166,7 +168,7 @@ final class OrphanRepair {
      * Returns an operator that removes an orphan on a down store, or null if there is none. This
      * shrinks the quorum so that the other peers can be repaired.
      */
-    Operator removeLost() {
+    Operator removeDownOrphan() {
         for (Peer orphan : fit.orphans()) {
             Store store = cluster.stores().get(orphan.storeId());
             if (region.down(orphan.id()) != null

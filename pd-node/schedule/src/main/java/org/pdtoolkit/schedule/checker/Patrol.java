@@ -14,9 +14,9 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Scans all regions continuously and passes each to {@link RegionCheck}. Regions that lack voters
- * or are affected by a change are checked early. The scan follows memory order; PD scans in key
- * order, which costs several times as much.
+ * Scans all regions continuously and passes each to {@link CheckerController}. Regions that lack
+ * voters or are affected by a change are checked early. The scan follows memory order; PD scans in
+ * key order, which costs several times as much.
  *
  * <p>PD uses a channel and {@code patrol-region-worker-count} threads. Here that setting limits the
  * work per tick instead, because the patrol runs on the thread that processes heartbeats.
@@ -42,9 +42,9 @@ public final class Patrol {
 
     private final Cluster cluster;
     private final Operators operators;
-    private final RegionCheck check;
+    private final CheckerController check;
     private final ChangedRanges changed;
-    private final Readiness readiness;
+    private final PrepareChecker readiness;
     private Region reached;
     private int batch;
     private long nextAt;
@@ -55,12 +55,12 @@ public final class Patrol {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         check =
-                new RegionCheck(
+                new CheckerController(
                         cluster,
                         operators::count,
                         storeId -> operators.influence(storeId).regionMib());
         changed = new ChangedRanges(cluster);
-        readiness = new Readiness(cluster);
+        readiness = new PrepareChecker(cluster);
         roundStartedAt = cluster.now();
         batch = batch(cluster.regions().size());
     }
@@ -69,7 +69,7 @@ public final class Patrol {
         return Math.max(BATCH_MIN, Math.min(regions / BATCHES, BATCH_MAX));
     }
 
-    public RegionCheck check() {
+    public CheckerController check() {
         return check;
     }
 
@@ -93,12 +93,12 @@ public final class Patrol {
             return 0;
         }
         nextAt = now + cluster.settings().millis(Setting.PATROL_REGION_INTERVAL);
-        check.fine().refresh();
+        check.fitCache().refresh();
         changed.tick(check.pending());
         int workers = (int) cluster.settings().count(Setting.PATROL_REGION_WORKER_COUNT);
         return checkPriorities(trail, enough)
                 + checkPending(trail, PENDING_A_TICK * workers, enough)
-                + walk(trail, check.fits() + FITS_A_TICK * workers, enough);
+                + scan(trail, check.fitCount() + FITS_A_TICK * workers, enough);
     }
 
     private int checkPriorities(Trail trail, BooleanSupplier enough) {
@@ -113,7 +113,7 @@ public final class Patrol {
                 continue;
             }
             looked++;
-            List<Operator> found = checkContained(region, trail);
+            List<Operator> found = checkCatching(region, trail);
             boolean merge = !found.isEmpty() && found.get(0).partner() != null;
             if (!found.isEmpty() && !merge && !operators.exceedsLimits(found)) {
                 operators.offer(found);
@@ -135,7 +135,7 @@ public final class Patrol {
                 Region region = cluster.regions().get(id);
                 if (region != null) {
                     looked++;
-                    look(region, trail);
+                    checkRegion(region, trail);
                 }
             }
             if (looked > 0 && enough.getAsBoolean()) {
@@ -146,13 +146,13 @@ public final class Patrol {
     }
 
     /**
-     * @param fitsUntil the value of {@link RegionCheck#fits} at which to stop
+     * @param fitsUntil the value of {@link CheckerController#fitCount} at which to stop
      */
-    private int walk(Trail trail, int fitsUntil, BooleanSupplier enough) {
+    private int scan(Trail trail, int fitsUntil, BooleanSupplier enough) {
         int looked = 0;
-        List<Region> regions = cluster.regions().part(reached, batch);
+        List<Region> regions = cluster.regions().page(reached, batch);
         for (Region region : regions) {
-            int fits = check.fits();
+            int fits = check.fitCount();
             if (fits - fitsUntil >= 0) {
                 return looked;
             }
@@ -160,9 +160,9 @@ public final class Patrol {
             // Advance first, so that the next tick continues after this region even if its check
             // throws.
             reached = region;
-            look(region, trail);
+            checkRegion(region, trail);
             // Call enough only after a rule fit, because a cache hit is cheaper than the call.
-            if (check.fits() != fits && enough.getAsBoolean()) {
+            if (check.fitCount() != fits && enough.getAsBoolean()) {
                 return looked;
             }
         }
@@ -175,10 +175,10 @@ public final class Patrol {
         return looked;
     }
 
-    private void look(Region region, Trail trail) {
+    private void checkRegion(Region region, Trail trail) {
         Operator running = operators.get(region.id());
-        if (running != null && check.holdsUpRepair(running, region)) {
-            check.couldNotSplit(region.id());
+        if (running != null && check.blocksRepair(running, region)) {
+            check.recordSplitTimeout(region.id());
             operators.cancel(region.id(), CancelReason.TIMEOUT);
         }
         // A waiting operator may have replaced the cancelled one.
@@ -186,12 +186,12 @@ public final class Patrol {
             check.pending().remove(region.id());
             return;
         }
-        List<Operator> found = checkContained(region, trail);
+        List<Operator> found = checkCatching(region, trail);
         if (found.isEmpty()) {
             return;
         }
         if (operators.exceedsLimits(found)) {
-            check.pending().soon(region.id());
+            check.pending().recheckSoon(region.id());
         } else {
             operators.offer(found);
             check.pending().remove(region.id());
@@ -202,7 +202,7 @@ public final class Patrol {
      * Checks the region and reports any exception, so that one failure does not block the repair of
      * other regions.
      */
-    private List<Operator> checkContained(Region region, Trail trail) {
+    private List<Operator> checkCatching(Region region, Trail trail) {
         try {
             return check.check(region, trail);
         } catch (RuntimeException | StackOverflowError e) {
@@ -244,7 +244,7 @@ public final class Patrol {
 
     /** Queues a region for an early check. */
     public void lookSoon(long regionId) {
-        check.pending().soon(regionId);
+        check.pending().recheckSoon(regionId);
     }
 
     /** Returns the duration of the last full scan, or 0 until the first scan ends. */

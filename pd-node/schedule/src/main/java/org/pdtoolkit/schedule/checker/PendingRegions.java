@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
  * Tracks two sets of regions: those to recheck early, each for up to three minutes, and those for
  * which no suitable store exists.
  */
-final class PendingRegions implements Waiting {
+final class PendingRegions implements RecheckQueue {
     static final int REGIONS_MAX = 100_000;
 
     private static final long KEPT_MILLIS = 180_000;
@@ -21,55 +21,55 @@ final class PendingRegions implements Waiting {
     private final Cluster cluster;
 
     /** The expiry time of each region to recheck, in check order. */
-    private final Map<Long, Long> soon = new LinkedHashMap<>();
+    private final Map<Long, Long> recheckSoon = new LinkedHashMap<>();
 
-    private final Set<Long> forStores = new LinkedHashSet<>();
+    private final Set<Long> waitForStore = new LinkedHashSet<>();
 
     PendingRegions(Cluster cluster) {
         this.cluster = cluster;
     }
 
     @Override
-    public void soon(long regionId) {
-        forStores.remove(regionId);
-        if (soon.size() < REGIONS_MAX || soon.containsKey(regionId)) {
-            soon.put(regionId, cluster.now() + KEPT_MILLIS);
+    public void recheckSoon(long regionId) {
+        waitForStore.remove(regionId);
+        if (recheckSoon.size() < REGIONS_MAX || recheckSoon.containsKey(regionId)) {
+            recheckSoon.put(regionId, cluster.now() + KEPT_MILLIS);
         }
     }
 
     @Override
-    public void forStores(long regionId) {
-        if (forStores.size() < REGIONS_MAX) {
-            forStores.add(regionId);
+    public void waitForStore(long regionId) {
+        if (waitForStore.size() < REGIONS_MAX) {
+            waitForStore.add(regionId);
         }
     }
 
     @Override
-    public void noLonger(long regionId) {
-        forStores.remove(regionId);
+    public void stopWaiting(long regionId) {
+        waitForStore.remove(regionId);
     }
 
     /** Removes a region from the recheck list. */
     void remove(long regionId) {
-        soon.remove(regionId);
+        recheckSoon.remove(regionId);
     }
 
-    boolean isSoon(long regionId) {
-        return soon.containsKey(regionId);
+    boolean isQueued(long regionId) {
+        return recheckSoon.containsKey(regionId);
     }
 
-    boolean isForStores(long regionId) {
-        return forStores.contains(regionId);
+    boolean isWaitingForStore(long regionId) {
+        return waitForStore.contains(regionId);
     }
 
     int size() {
-        return soon.size();
+        return recheckSoon.size();
     }
 
     /** Returns the next regions to check and moves them to the end of the list. */
     List<Long> next(int limit) {
         List<Long> next = new ArrayList<>();
-        Iterator<Map.Entry<Long, Long>> entries = soon.entrySet().iterator();
+        Iterator<Map.Entry<Long, Long>> entries = recheckSoon.entrySet().iterator();
         Map<Long, Long> looked = new LinkedHashMap<>();
         while (entries.hasNext() && next.size() < limit) {
             Map.Entry<Long, Long> entry = entries.next();
@@ -79,7 +79,7 @@ final class PendingRegions implements Waiting {
             }
             entries.remove();
         }
-        soon.putAll(looked);
+        recheckSoon.putAll(looked);
         return next;
     }
 }

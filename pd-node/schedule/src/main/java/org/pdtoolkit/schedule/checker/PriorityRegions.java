@@ -41,7 +41,7 @@ final class PriorityRegions {
      *
      * @param missing the number of missing voters; 0 or less removes the region
      */
-    void looked(long regionId, int missing) {
+    void update(long regionId, int missing) {
         Entry old = entries.isEmpty() ? null : entries.get(regionId);
         if (missing <= 0) {
             remove(regionId);

@@ -28,13 +28,13 @@ final class ReplicaChecker {
     static final String NAME = "replica-checker";
 
     private final Cluster cluster;
-    private final Waiting waiting;
+    private final RecheckQueue waiting;
     private final LongUnaryOperator pendingMib;
 
     /**
      * @param pendingMib see {@link StorePicker}
      */
-    ReplicaChecker(Cluster cluster, Waiting waiting, LongUnaryOperator pendingMib) {
+    ReplicaChecker(Cluster cluster, RecheckQueue waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         this.waiting = waiting;
         this.pendingMib = pendingMib;
@@ -129,7 +129,7 @@ final class ReplicaChecker {
         private Store known(Peer peer) {
             Store store = cluster.stores().get(peer.storeId());
             if (store == null) {
-                pass(Reason.STORE_NOT_EXISTED, peer.storeId());
+                recordSkip(Reason.STORE_NOT_EXISTED, peer.storeId());
             }
             return store;
         }
@@ -161,7 +161,7 @@ final class ReplicaChecker {
             }
             Store store = picker.toRemove(stores);
             if (store == null) {
-                waiting.soon(region.id());
+                waiting.recheckSoon(region.id());
                 return null;
             }
             return remove("remove-extra-replica", store);
@@ -178,8 +178,8 @@ final class ReplicaChecker {
          * only temporarily unavailable.
          */
         private Store found(StorePicker.Pick pick) {
-            if (pick.occupied()) {
-                waiting.soon(region.id());
+            if (pick.temporarilyUnavailable()) {
+                waiting.recheckSoon(region.id());
             }
             return pick.store();
         }
@@ -203,12 +203,12 @@ final class ReplicaChecker {
             try {
                 return order.get();
             } catch (OperatorRefused e) {
-                pass(Reason.CREATE_OPERATOR_FAILED, 0);
+                recordSkip(Reason.CREATE_OPERATOR_FAILED, 0);
                 return null;
             }
         }
 
-        private void pass(Reason reason, long storeId) {
+        private void recordSkip(Reason reason, long storeId) {
             trail.passedOver(NAME, reason, region.id(), storeId);
         }
     }

@@ -28,7 +28,7 @@ final class RuleChecker {
     private static final long LEADER_MOVES_MILLIS = 300_000;
 
     private final Cluster cluster;
-    private final Waiting waiting;
+    private final RecheckQueue waiting;
     private final LongUnaryOperator pendingMib;
 
     /** The number of leaders moved to each store because their peers were being replaced. */
@@ -42,7 +42,7 @@ final class RuleChecker {
     /**
      * @param pendingMib see {@link StorePicker}
      */
-    RuleChecker(Cluster cluster, Waiting waiting, LongUnaryOperator pendingMib) {
+    RuleChecker(Cluster cluster, RecheckQueue waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         this.waiting = waiting;
         this.pendingMib = pendingMib;
@@ -63,7 +63,7 @@ final class RuleChecker {
         }
         Operator operator = repair(region, fit, trail);
         if (operator != null) {
-            waiting.noLonger(region.id());
+            waiting.stopWaiting(region.id());
         }
         return operator;
     }
@@ -75,7 +75,7 @@ final class RuleChecker {
         for (int i = -1; i < fit.rules().size(); i++) {
             try {
                 Operator operator = i < 0 ? orphans.repair() : repair.repair(fit.rules().get(i));
-                if (operator != null && Hazards.ahead(cluster, region, operator) == null) {
+                if (operator != null && Hazards.ofOperator(cluster, region, operator) == null) {
                     return operator;
                 }
                 atRisk |= operator != null;
@@ -86,17 +86,17 @@ final class RuleChecker {
         if (atRisk) {
             // PD would run the operator anyway and leave the region unable to write.
             trail.passedOver(NAME, Reason.REGION_AT_RISK, region.id(), 0);
-            return orphans.removeLost();
+            return orphans.removeDownOrphan();
         }
         return null;
     }
 
     /** Records that no target store was found for the region. */
     void noStore(Region region, StorePicker.Pick pick) {
-        if (pick.occupied()) {
-            waiting.soon(region.id());
+        if (pick.temporarilyUnavailable()) {
+            waiting.recheckSoon(region.id());
         } else {
-            waiting.forStores(region.id());
+            waiting.waitForStore(region.id());
         }
     }
 

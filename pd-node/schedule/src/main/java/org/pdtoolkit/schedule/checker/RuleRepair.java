@@ -50,7 +50,7 @@ final class RuleRepair {
         this.trail = trail;
         witnesses =
                 cluster.settings().on(Setting.ENABLE_WITNESS)
-                        && Feature.SWITCH_WITNESS.in(cluster.settings());
+                        && Feature.SWITCH_WITNESS.supported(cluster.settings());
     }
 
     /**
@@ -65,7 +65,7 @@ final class RuleRepair {
         OperatorRefused refused = null;
         for (Peer peer : served.peers()) {
             try {
-                Operator operator = repairLost(served, peer);
+                Operator operator = repairDownOrOffline(served, peer);
                 if (operator != null) {
                     return operator;
                 }
@@ -119,7 +119,7 @@ final class RuleRepair {
         return new Peer(0, store.id(), rule.role().peerRole(), witness);
     }
 
-    private Operator repairLost(RuleFit served, Peer peer) {
+    private Operator repairDownOrOffline(RuleFit served, Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         if (region.down(peer.id()) != null) {
             long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
@@ -184,7 +184,7 @@ final class RuleRepair {
         StorePicker.Pick pick = picker(rule, fast).toReplace(served.stores(), store.id());
         if (pick.store() == null) {
             checker.noStore(region, pick);
-            Operator operator = orphans.takeOver(peer);
+            Operator operator = orphans.replaceWithOrphan(peer);
             if (operator == null) {
                 throw new OperatorRefused("no store to replace a peer");
             }
@@ -306,7 +306,8 @@ final class RuleRepair {
         }
         StorePicker.Pick better =
                 picker.toImprove(comparable(served.rule(), old.store()), old.store());
-        if (better.occupied() || (better.store() != null && old.occupied())) {
+        if (better.temporarilyUnavailable()
+                || (better.store() != null && old.temporarilyUnavailable())) {
             checker.noStore(region, StorePicker.Pick.LATER);
             return null;
         }

@@ -32,7 +32,7 @@ final class SplitChecker {
      * The time after which a split counts as ignored. A working store splits within a second, and
      * the command has been sent twice by then.
      */
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long IGNORED_AFTER_MILLIS = 10_000;
 
     private static final String AT_LABELS = "labeler-split-region";
 
@@ -66,7 +66,7 @@ final class SplitChecker {
      */
     boolean isIgnored(Operator running) {
         return running.description().equals(AT_LABELS)
-                && cluster.now() - running.startedAt() >= PATIENCE_MILLIS;
+                && cluster.now() - running.startedAt() >= IGNORED_AFTER_MILLIS;
     }
 
     /**

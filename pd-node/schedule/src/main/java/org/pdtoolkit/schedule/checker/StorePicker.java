@@ -25,9 +25,9 @@ import org.pdtoolkit.schedule.store.Store;
 final class StorePicker {
     /**
      * @param store the selected store, or null if there is none
-     * @param occupied whether a suitable store exists but is temporarily unavailable
+     * @param temporarilyUnavailable whether a suitable store exists but is temporarily unavailable
      */
-    record Pick(Store store, boolean occupied) {
+    record Pick(Store store, boolean temporarilyUnavailable) {
         static final Pick NONE = new Pick(null, false);
         static final Pick LATER = new Pick(null, true);
     }
@@ -104,34 +104,34 @@ final class StorePicker {
         List<Store> furthest = new ArrayList<>();
         double best = 0;
         for (Store store : cluster.stores().all()) {
-            Reason reason = against(store, isolated);
+            Reason reason = rejectReason(store, isolated);
             double distance = Isolation.towards(store, ranked, rule.locationLabels());
             if (reason == null && distance <= above) {
                 reason = Reason.STORE_NOT_MATCH_ISOLATION;
             }
             if (reason != null) {
-                pass(store, reason);
+                recordSkip(store, reason);
                 continue;
             }
             if (furthest.isEmpty() || distance > best) {
-                furthest.forEach(worse -> pass(worse, Reason.STORE_NOT_MATCH_ISOLATION));
+                furthest.forEach(worse -> recordSkip(worse, Reason.STORE_NOT_MATCH_ISOLATION));
                 furthest.clear();
                 best = distance;
             }
             if (distance == best) {
                 furthest.add(store);
             } else {
-                pass(store, Reason.STORE_NOT_MATCH_ISOLATION);
+                recordSkip(store, Reason.STORE_NOT_MATCH_ISOLATION);
             }
         }
         if (furthest.isEmpty()) {
             return Pick.NONE;
         }
-        Store emptiest = emptiestFree(furthest);
+        Store emptiest = emptiestAvailable(furthest);
         return emptiest == null ? Pick.LATER : new Pick(emptiest, false);
     }
 
-    private Reason against(Store store, List<Store> isolated) {
+    private Reason rejectReason(Store store, List<Store> isolated) {
         if (region.peerOn(store.id()) != null) {
             return Reason.STORE_ALREADY_HAS_PEER;
         }
@@ -140,7 +140,7 @@ final class StorePicker {
         }
         Reason reason = StoreFilter.specialTarget(store);
         if (reason == null) {
-            reason = StoreFilter.checkLasting(cluster, store, StoreFilter.Role.REGION_TARGET);
+            reason = StoreFilter.checkPermanent(cluster, store, StoreFilter.Role.REGION_TARGET);
         }
         if (reason != null) {
             return reason;
@@ -156,14 +156,14 @@ final class StorePicker {
         return !ruled || rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
     }
 
-    private Store emptiestFree(List<Store> stores) {
+    private Store emptiestAvailable(List<Store> stores) {
         StoreFilter.Role role =
                 witness ? StoreFilter.Role.SCATTER_TARGET : StoreFilter.Role.REGION_TARGET;
         Store emptiest = null;
         for (Store store : stores) {
             Reason reason = StoreFilter.check(cluster, store, role, priority());
             if (reason != null) {
-                pass(store, reason);
+                recordSkip(store, reason);
             } else if (emptiest == null || score(store) < score(emptiest)) {
                 emptiest = store;
             }
@@ -176,7 +176,7 @@ final class StorePicker {
      * null if all stores are temporarily unavailable.
      */
     Store toRemove(List<Store> stores) {
-        return fullest(crowded(free(stores), stores));
+        return fullest(leastIsolated(availableSources(stores), stores));
     }
 
     /**
@@ -184,12 +184,12 @@ final class StorePicker {
      * stores are temporarily unavailable, still returns one of them.
      */
     Pick toLeave(List<Store> stores) {
-        List<Store> crowded = crowded(stores, stores);
-        List<Store> free = free(crowded);
+        List<Store> crowded = leastIsolated(stores, stores);
+        List<Store> free = availableSources(crowded);
         return new Pick(fullest(free.isEmpty() ? crowded : free), free.isEmpty());
     }
 
-    private List<Store> free(List<Store> stores) {
+    private List<Store> availableSources(List<Store> stores) {
         List<Store> free = new ArrayList<>();
         for (Store store : stores) {
             Reason reason =
@@ -197,13 +197,13 @@ final class StorePicker {
             if (reason == null) {
                 free.add(store);
             } else {
-                pass(store, reason);
+                recordSkip(store, reason);
             }
         }
         return free;
     }
 
-    private List<Store> crowded(List<Store> candidates, List<Store> all) {
+    private List<Store> leastIsolated(List<Store> candidates, List<Store> all) {
         List<Store> closest = new ArrayList<>();
         double least = Double.MAX_VALUE;
         for (Store store : candidates) {
@@ -237,7 +237,7 @@ final class StorePicker {
         return witness ? Priority.URGENT : Priority.HIGH;
     }
 
-    private void pass(Store store, Reason reason) {
+    private void recordSkip(Store store, Reason reason) {
         trail.passedOver(checker, reason, region.id(), store.id());
     }
 }

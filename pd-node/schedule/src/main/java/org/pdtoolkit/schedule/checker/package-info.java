@@ -2,8 +2,8 @@
  * Checkers scan all regions continuously and create operators to repair replicas, split regions at
  * rule and label boundaries, and merge small regions.
  *
- * <p>Start with {@link org.pdtoolkit.schedule.checker.RegionCheck}, which checks one region, then
- * read {@link org.pdtoolkit.schedule.checker.Patrol}, which decides when each region is checked.
- * This package may import {@code operator} and the packages below it.
+ * <p>Start with {@link org.pdtoolkit.schedule.checker.CheckerController}, which checks one region,
+ * then read {@link org.pdtoolkit.schedule.checker.Patrol}, which decides when each region is
+ * checked. This package may import {@code operator} and the packages below it.
  */
 package org.pdtoolkit.schedule.checker;

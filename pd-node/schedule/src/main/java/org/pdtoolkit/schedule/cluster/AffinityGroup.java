@@ -30,7 +30,7 @@ public record AffinityGroup(String id, long createdSeconds, long leader, List<Lo
     }
 
     /** Returns whether the region's leader and voters are on the group's stores. */
-    public boolean holds(Region region) {
+    public boolean matches(Region region) {
         return region.leader() != null
                 && region.leader().storeId() == leader
                 && new AffinityGroup(id, createdSeconds, leader, voters(region)).equals(this);

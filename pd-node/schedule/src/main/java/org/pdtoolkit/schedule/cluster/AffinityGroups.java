@@ -34,7 +34,7 @@ public final class AffinityGroups {
     /** The region label whose value is the id of the region's group. */
     public static final String LABEL = RegionLabels.AFFINITY_GROUP;
 
-    private static final long PATIENCE_MILLIS = 600_000;
+    private static final long DEGRADED_TIMEOUT_MILLIS = 600_000;
     private static final long INTERVAL_MILLIS = 10_000;
 
     /** A region in a group may split once it reaches this multiple of the maximum merge size. */
@@ -42,38 +42,39 @@ public final class AffinityGroups {
 
     private static final long SPARE_MIB = 10;
 
-    private enum Stores {
+    private enum Availability {
         FINE,
         IN_TROUBLE,
         LOST
     }
 
     /** The runtime state of a group. */
-    private static final class Standing {
+    private static final class GroupState {
         private AffinityGroup group;
-        private Stores stores = Stores.IN_TROUBLE;
+        private Availability stores = Availability.IN_TROUBLE;
         private long lostAt;
 
         /** For each checked region, whether it is on the group's stores. */
         private final Map<Long, Boolean> regions = new HashMap<>();
 
-        private Standing(AffinityGroup group, long lostAt) {
+        private GroupState(AffinityGroup group, long lostAt) {
             this.group = group;
             this.lostAt = lostAt;
         }
 
         private boolean lost(long now) {
-            return stores == Stores.LOST || (stores == Stores.IN_TROUBLE && now > lostAt);
+            return stores == Availability.LOST
+                    || (stores == Availability.IN_TROUBLE && now > lostAt);
         }
 
-        private void become(Stores changed, long now) {
+        private void become(Availability changed, long now) {
             if (lost(now)) {
-                stores = Stores.LOST;
+                stores = Availability.LOST;
             }
-            if (changed == Stores.IN_TROUBLE && stores == Stores.FINE) {
-                lostAt = now + PATIENCE_MILLIS;
+            if (changed == Availability.IN_TROUBLE && stores == Availability.FINE) {
+                lostAt = now + DEGRADED_TIMEOUT_MILLIS;
             }
-            if (changed != Stores.IN_TROUBLE || stores == Stores.FINE) {
+            if (changed != Availability.IN_TROUBLE || stores == Availability.FINE) {
                 stores = changed;
             }
             regions.replaceAll((id, fits) -> false);
@@ -91,7 +92,7 @@ public final class AffinityGroups {
             AffinityGroup group, boolean followed, int ranges, int regions, int fitting) {}
 
     private final Cluster cluster;
-    private final Map<String, Standing> groups = new TreeMap<>();
+    private final Map<String, GroupState> groups = new TreeMap<>();
     private final Set<String> decided = new HashSet<>();
     private Map<Long, Reason> troubles = Map.of();
     private long nextLook;
@@ -125,57 +126,58 @@ public final class AffinityGroups {
      * @param stored null if the group was deleted
      */
     public void follow(String id, AffinityGroup stored) {
-        Standing standing = groups.get(id);
+        GroupState standing = groups.get(id);
         decided.remove(id);
         if (stored == null) {
             groups.remove(id);
         } else if (standing == null) {
-            groups.put(id, new Standing(stored, cluster.now() + PATIENCE_MILLIS));
+            groups.put(id, new GroupState(stored, cluster.now() + DEGRADED_TIMEOUT_MILLIS));
         } else if (!stored.equals(standing.group)) {
             place(standing, stored);
         }
     }
 
-    private void place(Standing standing, AffinityGroup group) {
+    private void place(GroupState standing, AffinityGroup group) {
         standing.group = group;
-        standing.become(group.placed() ? Stores.FINE : Stores.IN_TROUBLE, cluster.now());
+        standing.become(
+                group.placed() ? Availability.FINE : Availability.IN_TROUBLE, cluster.now());
     }
 
-    private Standing of(Region region) {
+    private GroupState of(Region region) {
         return groups.isEmpty() ? null : groups.get(cluster.labels().value(region, LABEL));
     }
 
     /**
      * Returns whether the region is excluded from balancing because its group has usable stores.
      */
-    public boolean binds(Region region) {
-        Standing standing = of(region);
+    public boolean excludesFromBalancing(Region region) {
+        GroupState standing = of(region);
         return standing != null && standing.group.placed() && !standing.lost(cluster.now());
     }
 
     /** Records the region as checked and returns its group, or null if it is in no group. */
-    public AffinityGroup look(Region region) {
-        Standing standing = of(region);
+    public AffinityGroup observe(Region region) {
+        GroupState standing = of(region);
         if (standing == null) {
             return null;
         }
-        standing.regions.put(region.id(), followed(standing) && standing.group.holds(region));
+        standing.regions.put(region.id(), enforced(standing) && standing.group.matches(region));
         return standing.group;
     }
 
-    private boolean followed(Standing standing) {
-        return standing.stores == Stores.FINE && standing.group.placed();
+    private boolean enforced(GroupState standing) {
+        return standing.stores == Availability.FINE && standing.group.placed();
     }
 
     /** Returns whether the group's regions should be moved to its stores. */
-    public boolean followed(String id) {
-        Standing standing = groups.get(id);
-        return standing != null && followed(standing);
+    public boolean enforced(String id) {
+        GroupState standing = groups.get(id);
+        return standing != null && enforced(standing);
     }
 
     /** Marks the group's stores as healthy at an administrator's request. */
     public void trust(String id) {
-        Standing standing = groups.get(id);
+        GroupState standing = groups.get(id);
         if (standing != null) {
             place(standing, standing.group);
         }
@@ -183,7 +185,7 @@ public final class AffinityGroups {
 
     /** Invalidates the group's stores because they violate the placement rules. */
     public void release(String id) {
-        groups.get(id).become(Stores.LOST, cluster.now());
+        groups.get(id).become(Availability.LOST, cluster.now());
     }
 
     /**
@@ -192,7 +194,7 @@ public final class AffinityGroups {
      * leader.
      */
     public void offer(String id, Region region) {
-        Standing standing = groups.get(id);
+        GroupState standing = groups.get(id);
         AffinityGroup there = standing.group.at(region);
         boolean free = !standing.group.placed() || standing.lost(cluster.now());
         if ((free || there.voters().equals(standing.group.voters())) && troubles(there).isEmpty()) {
@@ -220,7 +222,7 @@ public final class AffinityGroups {
         nextLook = now + INTERVAL_MILLIS;
         Map<Long, Reason> seen = new HashMap<>();
         for (Store store : cluster.stores().all()) {
-            Reason reason = against(store);
+            Reason reason = unavailableReason(store);
             if (reason != null) {
                 seen.put(store.id(), reason);
             }
@@ -229,12 +231,13 @@ public final class AffinityGroups {
             return;
         }
         troubles = seen;
-        for (Standing standing : groups.values()) {
+        for (GroupState standing : groups.values()) {
             if (standing.group.placed() && !standing.lost(now)) {
                 Collection<Reason> found = troubles(standing.group).values();
-                Stores changed = found.isEmpty() ? Stores.FINE : Stores.IN_TROUBLE;
-                if (found.stream().anyMatch(AffinityGroups::lasting)) {
-                    changed = Stores.LOST;
+                Availability changed =
+                        found.isEmpty() ? Availability.FINE : Availability.IN_TROUBLE;
+                if (found.stream().anyMatch(AffinityGroups::isPermanent)) {
+                    changed = Availability.LOST;
                 }
                 if (changed != standing.stores) {
                     standing.become(changed, now);
@@ -243,14 +246,14 @@ public final class AffinityGroups {
         }
     }
 
-    private Reason against(Store store) {
+    private Reason unavailableReason(Store store) {
         Reason reason = StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.LOW);
         return reason == null && StoreFilter.lowSpace(cluster, store)
                 ? Reason.STORE_LOW_SPACE
                 : reason;
     }
 
-    private static boolean lasting(Reason reason) {
+    private static boolean isPermanent(Reason reason) {
         return reason == Reason.STORE_REMOVED
                 || reason == Reason.STORE_REMOVING
                 || reason == Reason.STORE_DOWN;
@@ -284,7 +287,7 @@ public final class AffinityGroups {
                 && cluster.settings().count(Setting.AFFINITY_SCHEDULE_LIMIT) != 0
                 && region.flow().sizeMib() < most
                 && region.flow().keys() < most * RegionSizes.KEYS_PER_MIB
-                && binds(region);
+                && excludesFromBalancing(region);
     }
 
     /** Returns all groups, ordered by id. */
@@ -294,7 +297,7 @@ public final class AffinityGroups {
 
     /** Returns the group, or null if it does not exist. */
     public View get(String id) {
-        Standing standing = groups.get(id);
+        GroupState standing = groups.get(id);
         if (standing == null) {
             return null;
         }
@@ -308,7 +311,7 @@ public final class AffinityGroups {
         LabelRule keys = cluster.labels().get(ruleId(id));
         return new View(
                 standing.group,
-                followed(standing),
+                enforced(standing),
                 keys == null ? 0 : keys.spans().size(),
                 standing.regions.size(),
                 (int) standing.regions.values().stream().filter(fits -> fits).count());

@@ -28,7 +28,7 @@ public final class Cluster {
     private final AffinityGroups affinity = new AffinityGroups(this);
     private final Failures failures = new Failures();
     private final PeerIds ids;
-    private final RandomGenerator chance;
+    private final RandomGenerator random;
     private Settings settings = Settings.STANDARD;
     private RuleSet rules = RuleSet.standard(settings);
     private RegionLabels labels = RegionLabels.NONE;
@@ -55,7 +55,7 @@ public final class Cluster {
     public Cluster(RegionIndex regions, PeerIds ids, RandomGenerator chance) {
         this.regions = Objects.requireNonNull(regions, "regions");
         this.ids = Objects.requireNonNull(ids, "ids");
-        this.chance = Objects.requireNonNull(chance, "chance");
+        this.random = Objects.requireNonNull(chance, "chance");
         hot = new HotPeers(regions, stores, this::settings, this::now);
         regions.enableBuckets(false);
     }
@@ -87,7 +87,7 @@ public final class Cluster {
      * settings.
      */
     public void settings(Settings changed) {
-        rules = rules.following(settings, changed);
+        rules = rules.withReplicationSettings(settings, changed);
         settings = changed;
     }
 
@@ -160,8 +160,8 @@ public final class Cluster {
         return ids;
     }
 
-    public RandomGenerator chance() {
-        return chance;
+    public RandomGenerator random() {
+        return random;
     }
 
     /** Returns the time most recently set, in monotonic milliseconds. */

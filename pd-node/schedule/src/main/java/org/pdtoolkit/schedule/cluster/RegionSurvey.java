@@ -190,7 +190,7 @@ public final class RegionSurvey {
             case OVERSIZED_REGION -> mib >= sizes.maxMib() || keys >= sizes.maxKeys();
             case UNDERSIZED_REGION ->
                     mib <= settings.count(Setting.MAX_MERGE_REGION_SIZE)
-                            && keys <= RegionSizes.mergedKeys(settings);
+                            && keys <= RegionSizes.maxMergeKeys(settings);
             case WITNESS_LEADER -> region.leader() != null && region.leader().witness();
         };
     }

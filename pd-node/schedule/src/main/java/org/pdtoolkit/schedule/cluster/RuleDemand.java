@@ -42,7 +42,7 @@ final class RuleDemand {
 
     private static Rule kind(Rule rule) {
         return Rule.of("", "", rule.role(), rule.count())
-                .on(rule.constraints().toArray(LabelConstraint[]::new))
+                .withConstraints(rule.constraints().toArray(LabelConstraint[]::new))
                 .spread(rule.count(), rule.locationLabels(), "");
     }
 }

@@ -120,7 +120,7 @@ public final class StoreFilter {
     }
 
     /** Like {@link #check}, but ignores temporary states. */
-    public static Reason checkLasting(Cluster cluster, Store store, Role role) {
+    public static Reason checkPermanent(Cluster cluster, Store store, Role role) {
         for (State state : role.states) {
             if (!state.reason.temporary() && state.test.rejects(cluster, store, Priority.LOW)) {
                 return state.reason;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.pdtoolkit.schedule.cluster.StoreProgress.Action;
-import org.pdtoolkit.schedule.cluster.StoreProgress.Track;
+import org.pdtoolkit.schedule.cluster.StoreProgress.Tracker;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
@@ -52,7 +52,7 @@ public final class StoreLife {
 
     private final Cluster cluster;
     private final StoreShare share;
-    private final Map<Long, Track> tracks = new HashMap<>();
+    private final Map<Long, Tracker> tracks = new HashMap<>();
     private final Map<Long, DrainCheck.Result> held = new HashMap<>();
     private long lastMillis;
 
@@ -95,7 +95,7 @@ public final class StoreLife {
                 }
                 case SERVING -> tracks.remove(store.id());
                 case REMOVING -> {
-                    Track track = track(store, Action.REMOVING, sizeMib);
+                    Tracker track = track(store, Action.REMOVING, sizeMib);
                     track.add(Math.max(0, track.targetMib() - sizeMib), patrolMillis);
                     DrainCheck.Result result = drain.check(store);
                     if (result != DrainCheck.Result.DRAINED) {
@@ -135,10 +135,10 @@ public final class StoreLife {
         return seconds * 1_000 >= enoughMillis || cluster.regions().size() < NEW_CLUSTER_REGIONS;
     }
 
-    private Track track(Store store, Action action, double targetMib) {
-        Track track = tracks.get(store.id());
+    private Tracker track(Store store, Action action, double targetMib) {
+        Tracker track = tracks.get(store.id());
         if (track == null || track.action() != action) {
-            track = new Track(action, targetMib);
+            track = new Tracker(action, targetMib);
             tracks.put(store.id(), track);
         } else if (action == Action.PREPARING) {
             track.raiseTarget(targetMib);
@@ -150,12 +150,12 @@ public final class StoreLife {
      * Returns the store's progress, or null if the store is neither preparing nor being removed.
      */
     public StoreProgress progress(long storeId) {
-        Track track = tracks.get(storeId);
+        Tracker track = tracks.get(storeId);
         return track == null || !busy(storeId, track) ? null : track.progress();
     }
 
     /** Returns whether the store is still in the state in which tracking began. */
-    private boolean busy(long storeId, Track track) {
+    private boolean busy(long storeId, Tracker track) {
         Store store = cluster.stores().get(storeId);
         NodeState state =
                 track.action() == Action.PREPARING ? NodeState.PREPARING : NodeState.REMOVING;

@@ -14,7 +14,7 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
     }
 
     /** The progress samples of one store, one per tick. */
-    static final class Track {
+    static final class Tracker {
         private static final int SAMPLES_MAX = 1 + samples(7_200_000);
         private static final int SAMPLES_STANDARD = samples(600_000);
 
@@ -29,7 +29,7 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
          *
          * @param targetMib the total amount of data to move to or from the store
          */
-        Track(Action action, double targetMib) {
+        Tracker(Action action, double targetMib) {
             this.action = action;
             this.targetMib = targetMib;
         }

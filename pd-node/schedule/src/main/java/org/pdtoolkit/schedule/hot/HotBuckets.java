@@ -43,8 +43,8 @@ public final class HotBuckets {
 
         /** Returns whether the byte or key rate is hot. Queries are ignored, as in PD. */
         private boolean hot() {
-            return above(reads, Traffic.READ.leastRates())
-                    || above(writes, Traffic.WRITE.leastRates());
+            return above(reads, Traffic.READ.minHotRates())
+                    || above(writes, Traffic.WRITE.minHotRates());
         }
 
         private static boolean above(Loads rates, Loads least) {
@@ -68,14 +68,14 @@ public final class HotBuckets {
      * @param middle the middle bucket boundary of the region, or null if the region has only one
      *     bucket
      */
-    private record Known(Bucket bucket, Bytes middle, long at) {
+    private record CachedBucket(Bucket bucket, Bytes middle, long at) {
         KeySpan span() {
             return bucket.span();
         }
 
-        Known cut(Bytes start, Bytes end) {
+        CachedBucket cut(Bytes start, Bytes end) {
             KeySpan rest = new KeySpan(start, end);
-            return new Known(
+            return new CachedBucket(
                     new Bucket(bucket.regionId(), rest, bucket.degree(), bucket.rates()),
                     middle,
                     at);
@@ -85,7 +85,7 @@ public final class HotBuckets {
     private final LongSupplier now;
 
     /** The buckets, keyed by start key. They do not overlap. */
-    private final TreeMap<Bytes, Known> buckets = new TreeMap<>();
+    private final TreeMap<Bytes, CachedBucket> buckets = new TreeMap<>();
 
     private long reportedAt = Long.MIN_VALUE;
 
@@ -111,9 +111,9 @@ public final class HotBuckets {
         }
         reportedAt = now.getAsLong();
         KeySpan region = new KeySpan(borders.get(0), borders.get(borders.size() - 1));
-        List<Known> before = overlapping(region);
+        List<CachedBucket> before = overlapping(region);
         before.forEach(known -> buckets.remove(known.span().start()));
-        for (Known known : before) {
+        for (CachedBucket known : before) {
             keepOutside(known, region);
         }
         Bytes middle = amounts.size() == 1 ? null : borders.get(1 + (amounts.size() - 1) / 2);
@@ -121,19 +121,19 @@ public final class HotBuckets {
             KeySpan span = new KeySpan(borders.get(i), borders.get(i + 1));
             Load rates = amounts.get(i).perSecond(millis <= 0 ? PERIOD_MILLIS : millis);
             int degree = 0;
-            for (Known known : before) {
+            for (CachedBucket known : before) {
                 degree = Math.max(degree, known.span().overlaps(span) ? known.bucket.degree() : 0);
             }
             degree = rates.hot() ? Math.min(degree + 1, DEGREE_MAX) : degree - 1;
             if (degree > 0 && buckets.size() < KEPT_MAX) {
                 Bucket bucket = new Bucket(regionId, span, degree, rates);
-                buckets.put(span.start(), new Known(bucket, middle, reportedAt));
+                buckets.put(span.start(), new CachedBucket(bucket, middle, reportedAt));
             }
         }
     }
 
     /** Keeps the parts of a bucket that lie outside the reported region. */
-    private void keepOutside(Known known, KeySpan region) {
+    private void keepOutside(CachedBucket known, KeySpan region) {
         Bytes start = known.span().start();
         Bytes end = known.span().end();
         if (start.compareTo(region.start()) < 0) {
@@ -144,10 +144,10 @@ public final class HotBuckets {
         }
     }
 
-    private List<Known> overlapping(KeySpan span) {
+    private List<CachedBucket> overlapping(KeySpan span) {
         Bytes first = buckets.floorKey(span.start());
-        List<Known> found = new ArrayList<>();
-        for (Known known : buckets.tailMap(first == null ? span.start() : first).values()) {
+        List<CachedBucket> found = new ArrayList<>();
+        for (CachedBucket known : buckets.tailMap(first == null ? span.start() : first).values()) {
             if (!span.end().isEmpty() && known.span().start().compareTo(span.end()) >= 0) {
                 break;
             }
@@ -170,7 +170,7 @@ public final class HotBuckets {
      */
     public Map<Long, List<Bucket>> all(long degreeMin) {
         Map<Long, List<Bucket>> all = new TreeMap<>(Long::compareUnsigned);
-        for (Known known : buckets.values()) {
+        for (CachedBucket known : buckets.values()) {
             if (known.bucket.degree() >= degreeMin) {
                 all.computeIfAbsent(known.bucket.regionId(), id -> new ArrayList<>())
                         .add(known.bucket);
@@ -182,14 +182,14 @@ public final class HotBuckets {
     /** Returns the hot buckets of one region, in key order. */
     public List<Bucket> of(Region region, long degreeMin) {
         return overlapping(region.span()).stream()
-                .map(Known::bucket)
+                .map(CachedBucket::bucket)
                 .filter(bucket -> bucket.degree() >= degreeMin)
                 .toList();
     }
 
     /** Returns a key in the middle of the region's data, or null if none is known. */
     public Bytes middle(Region region) {
-        for (Known known : overlapping(region.span())) {
+        for (CachedBucket known : overlapping(region.span())) {
             if (known.middle != null
                     && region.contains(known.middle)
                     && !known.middle.equals(region.startKey())) {
@@ -200,7 +200,7 @@ public final class HotBuckets {
     }
 
     /** Removes expired buckets. */
-    void tidy() {
+    void removeExpired() {
         long time = now.getAsLong();
         buckets.values().removeIf(known -> time - known.at() >= EXPIRY_MILLIS);
     }

@@ -48,7 +48,7 @@ public final class HotPeer {
         this.regionId = regionId;
         this.storeId = storeId;
         rates = new RecentRates(traffic.intervalSeconds());
-        patience = fromNowOn ? traffic.patience() : 0;
+        patience = fromNowOn ? traffic.defaultAntiCount() : 0;
     }
 
     private HotPeer(HotPeer other, long storeId) {
@@ -65,22 +65,22 @@ public final class HotPeer {
     }
 
     /** Returns a copy of these statistics for a new peer of the region on another store. */
-    HotPeer successor(long newStoreId) {
+    HotPeer inheritTo(long newStoreId) {
         return new HotPeer(this, newStoreId);
     }
 
-    boolean mayHaveSuccessor(long newStoreId) {
+    boolean canInheritTo(long newStoreId) {
         return settled && peers.stream().noneMatch(peer -> peer.storeId() == newStoreId);
     }
 
     /** Updates the region's peers and whether this peer is the leader. */
-    void follow(List<Peer> regionPeers, long leaderStore) {
+    void updatePeers(List<Peer> regionPeers, long leaderStore) {
         peers = regionPeers;
         leads = storeId == leaderStore;
     }
 
     /** Records the time of a heartbeat that covers this peer, even if the heartbeat omitted it. */
-    void heard(long now) {
+    void onHeartbeat(long now) {
         updatedAt = now;
     }
 
@@ -105,7 +105,7 @@ public final class HotPeer {
         }
         boolean hot = reported && amounts.times(1.0 / seconds).reaches(thresholds);
         degree += hot ? 1 : -1;
-        patience = hot ? Math.min(patience + 1, traffic.patience()) : patience - 1;
+        patience = hot ? Math.min(patience + 1, traffic.defaultAntiCount()) : patience - 1;
         settled = true;
         amounts = Loads.NONE;
         seconds = 0;
@@ -160,14 +160,14 @@ public final class HotPeer {
 
     /** Returns whether the peer has reached {@code degreeMin} and has not cooled down recently. */
     boolean steady(long degreeMin) {
-        return degree >= degreeMin && !unreported && patience == traffic.patience();
+        return degree >= degreeMin && !unreported && patience == traffic.defaultAntiCount();
     }
 
     /**
      * Returns whether the leader was transferred so recently that the loads may predate the
      * transfer.
      */
-    public boolean resting(long now, long restingIntervals) {
+    public boolean inTransferCooldown(long now, long restingIntervals) {
         return leaderMovedAt != NEVER
                 && now - leaderMovedAt < restingIntervals * traffic.intervalSeconds() * 1_000;
     }

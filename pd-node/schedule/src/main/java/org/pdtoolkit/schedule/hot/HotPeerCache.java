@@ -36,7 +36,7 @@ final class HotPeerCache {
         this.capacity = capacity;
     }
 
-    void most(int peers) {
+    void setCapacity(int peers) {
         capacity = peers;
     }
 
@@ -62,7 +62,7 @@ final class HotPeerCache {
     }
 
     /** Removes cached peers that no longer belong to the region. */
-    void follow(Region region) {
+    void removeStalePeers(Region region) {
         List<HotPeer> known = regions.isEmpty() ? null : regions.get(region.id());
         if (known != null) {
             for (HotPeer peer : List.copyOf(known)) {
@@ -75,7 +75,7 @@ final class HotPeerCache {
 
     /** Returns whether a heartbeat can be ignored because the region is neither cached nor hot. */
     boolean ignores(long regionId, Loads amounts, long seconds) {
-        return !amounts.times(1.0 / seconds).reaches(traffic.leastRates())
+        return !amounts.times(1.0 / seconds).reaches(traffic.minHotRates())
                 && (regions.isEmpty() || !regions.containsKey(regionId));
     }
 
@@ -106,8 +106,8 @@ final class HotPeerCache {
             before.forEach(peer -> peer.leaderMoved(peer.storeId() == leader, now));
         }
         for (HotPeer peer : hot) {
-            peer.follow(region.peers(), leader);
-            peer.heard(now);
+            peer.updatePeers(region.peers(), leader);
+            peer.onHeartbeat(now);
             if (moved) {
                 peer.leaderMoved(peer.storeId() == leader, now);
             }
@@ -131,8 +131,8 @@ final class HotPeerCache {
             Region region, Peer peer, List<HotPeer> before, Loads rates, long seconds, long now) {
         HotPeer found = null;
         for (HotPeer other : before) {
-            if (found == null && other.mayHaveSuccessor(peer.storeId())) {
-                found = other.successor(peer.storeId());
+            if (found == null && other.canInheritTo(peer.storeId())) {
+                found = other.inheritTo(peer.storeId());
             }
         }
         if (found == null && store(peer.storeId(), now).admits(rates, now)) {
@@ -156,17 +156,17 @@ final class HotPeerCache {
 
     Loads thresholds(long storeId, long now) {
         StorePeers store = stores.get(storeId);
-        return store == null ? traffic.leastRates() : store.thresholds(now);
+        return store == null ? traffic.minHotRates() : store.thresholds(now);
     }
 
     /**
      * Cools down the cached peers that a store heartbeat omits. Stores report only their hottest
      * peers, so an omitted peer is assumed to have the threshold load.
      */
-    void unreported(long storeId, Set<Long> reportedRegions, long seconds, long now) {
+    void coolUnreported(long storeId, Set<Long> reportedRegions, long seconds, long now) {
         for (HotPeer peer : List.copyOf(on(storeId))) {
             if (!reportedRegions.contains(peer.regionId())) {
-                peer.heard(now);
+                peer.onHeartbeat(now);
                 Loads thresholds = thresholds(storeId, now);
                 if (peer.add(thresholds.times(seconds), seconds, thresholds, false)) {
                     remove(peer);
@@ -180,10 +180,10 @@ final class HotPeerCache {
         if (store != null) {
             store.remove(peer.regionId());
         }
-        forget(peer);
+        removeFromRegionIndex(peer);
     }
 
-    private void forget(HotPeer peer) {
+    private void removeFromRegionIndex(HotPeer peer) {
         List<HotPeer> rest = regions.get(peer.regionId());
         if (rest != null) {
             rest.remove(peer);
@@ -194,7 +194,7 @@ final class HotPeerCache {
     }
 
     private void shrink(StorePeers store) {
-        store.shrink(capacity).forEach(this::forget);
+        store.shrink(capacity).forEach(this::removeFromRegionIndex);
     }
 
     /**
@@ -202,7 +202,7 @@ final class HotPeerCache {
      *
      * @param alive tests whether a store is still in the cluster
      */
-    void tidy(LongPredicate alive, long now) {
+    void cleanUp(LongPredicate alive, long now) {
         for (Map.Entry<Long, StorePeers> store : List.copyOf(stores.entrySet())) {
             boolean gone = !alive.test(store.getKey());
             for (HotPeer peer : List.copyOf(store.getValue().all())) {

@@ -38,7 +38,7 @@ public final class HotPeers {
      */
     private static final int KEPT_MIN = 1_000;
 
-    private static final long TIDY_MILLIS = 30_000;
+    private static final long CLEANUP_MILLIS = 30_000;
 
     private final RegionIndex regions;
     private final StoreTable stores;
@@ -47,7 +47,7 @@ public final class HotPeers {
     private final HotBuckets buckets;
     private final Map<Traffic, HotPeerCache> caches = new EnumMap<>(Traffic.class);
     private final Map<Long, StoreRates> rates = new HashMap<>();
-    private long tidiedAt;
+    private long cleanedUpAt;
 
     /**
      * @param now the monotonic clock, in milliseconds
@@ -74,16 +74,16 @@ public final class HotPeers {
      *
      * @param peers the capacity; values below 1,000 count as 1,000
      */
-    public void keep(int peers) {
-        caches.values().forEach(cache -> cache.most(Math.max(KEPT_MIN, peers)));
+    public void setCapacity(int peers) {
+        caches.values().forEach(cache -> cache.setCapacity(Math.max(KEPT_MIN, peers)));
     }
 
     /**
      * Processes a region heartbeat. Must be called for every heartbeat, even if the region's
      * metadata is unchanged.
      */
-    public void regionReported(Region region) {
-        caches.values().forEach(cache -> cache.follow(region));
+    public void onRegionHeartbeat(Region region) {
+        caches.values().forEach(cache -> cache.removeStalePeers(region));
         RegionFlow flow = region.flow();
         if (flow.intervalSeconds() >= INTERVAL_SECONDS_MIN) {
             Loads written =
@@ -99,7 +99,7 @@ public final class HotPeers {
     }
 
     /** Processes a store heartbeat. */
-    public void storeReported(long storeId, StoreStats stats) {
+    public void onStoreHeartbeat(long storeId, StoreStats stats) {
         if (!alive(storeId)) {
             return;
         }
@@ -124,13 +124,13 @@ public final class HotPeers {
                     reads.report(region, List.of(peer), amounts, seconds, time);
                 }
             }
-            reads.unreported(storeId, reported, seconds, time);
+            reads.coolUnreported(storeId, reported, seconds, time);
         }
-        if (time - tidiedAt >= TIDY_MILLIS) {
-            tidiedAt = time;
-            caches.values().forEach(cache -> cache.tidy(this::alive, time));
+        if (time - cleanedUpAt >= CLEANUP_MILLIS) {
+            cleanedUpAt = time;
+            caches.values().forEach(cache -> cache.cleanUp(this::alive, time));
             rates.keySet().removeIf(id -> !alive(id));
-            buckets.tidy();
+            buckets.removeExpired();
         }
     }
 

@@ -12,12 +12,12 @@ import java.util.function.ToDoubleFunction;
 /** The hot peers of one store, and the thresholds at which other peers become hot. */
 final class StorePeers {
     /**
-     * Once a store has this many hot peers, the thresholds rise to {@link #RANK_PART} of the load
-     * at this rank.
+     * Once a store has this many hot peers, the thresholds rise to {@link #THRESHOLD_RATIO} of the
+     * load at this rank.
      */
     private static final int RANK = 60;
 
-    private static final double RANK_PART = 0.8;
+    private static final double THRESHOLD_RATIO = 0.8;
 
     /**
      * How long thresholds are cached. Shorter than the store heartbeat interval, so that each
@@ -30,12 +30,12 @@ final class StorePeers {
     private Loads thresholds;
     private long thresholdsAt;
 
-    /** The relative load that a new peer must exceed to be cached; see {@link #times}. */
+    /** The relative load that a new peer must exceed to be cached; see {@link #relativeLoad}. */
     private double coolest;
 
     StorePeers(Traffic traffic, long now) {
         this.traffic = traffic;
-        thresholds = traffic.leastRates();
+        thresholds = traffic.minHotRates();
         thresholdsAt = now;
     }
 
@@ -60,7 +60,7 @@ final class StorePeers {
     Loads thresholds(long now) {
         if (now - thresholdsAt > THRESHOLDS_MILLIS) {
             thresholdsAt = now;
-            thresholds = traffic.leastRates();
+            thresholds = traffic.minHotRates();
             if (peers.size() >= RANK) {
                 thresholds =
                         new Loads(
@@ -68,7 +68,7 @@ final class StorePeers {
                                         ranked(Loads::keys),
                                         ranked(Loads::queries),
                                         ranked(Loads::cpu))
-                                .times(RANK_PART)
+                                .times(THRESHOLD_RATIO)
                                 .max(thresholds);
             }
         }
@@ -86,11 +86,11 @@ final class StorePeers {
 
     /** Returns whether a peer with these rates is hot enough to be cached. */
     boolean admits(Loads rates, long now) {
-        return rates.reaches(thresholds(now)) && times(rates) > coolest;
+        return rates.reaches(thresholds(now)) && relativeLoad(rates) > coolest;
     }
 
-    private double times(Loads rates) {
-        return rates.times(traffic.leastRates());
+    private double relativeLoad(Loads rates) {
+        return rates.times(traffic.minHotRates());
     }
 
     /**
@@ -104,8 +104,8 @@ final class StorePeers {
             return List.of();
         }
         List<HotPeer> hottest = new ArrayList<>(peers.values());
-        hottest.sort(Comparator.comparingDouble((HotPeer peer) -> -times(peer.loads())));
-        coolest = times(hottest.get(most - 1).loads());
+        hottest.sort(Comparator.comparingDouble((HotPeer peer) -> -relativeLoad(peer.loads())));
+        coolest = relativeLoad(hottest.get(most - 1).loads());
         List<HotPeer> rest = List.copyOf(hottest.subList(most, hottest.size()));
         rest.forEach(peer -> peers.remove(peer.regionId()));
         return rest;

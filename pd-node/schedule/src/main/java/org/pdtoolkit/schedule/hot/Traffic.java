@@ -16,11 +16,11 @@ public enum Traffic {
     private static final int COOLING_MINUTES = 2;
 
     private final int intervalSeconds;
-    private final Loads leastRates;
+    private final Loads minHotRates;
 
     Traffic(int intervalSeconds, Loads leastRates) {
         this.intervalSeconds = intervalSeconds;
-        this.leastRates = leastRates;
+        this.minHotRates = leastRates;
     }
 
     /** Returns {@code read} or {@code write}. */
@@ -34,8 +34,8 @@ public enum Traffic {
     }
 
     /** Returns the minimum hot thresholds. A peer below all of them is never hot. */
-    Loads leastRates() {
-        return leastRates;
+    Loads minHotRates() {
+        return minHotRates;
     }
 
     /** Returns the number of heartbeats per minute. */
@@ -47,7 +47,7 @@ public enum Traffic {
      * Returns the default anti-count: the number of cold intervals after which a hot peer is
      * removed from the cache.
      */
-    int patience() {
+    int defaultAntiCount() {
         return COOLING_MINUTES * perMinute();
     }
 

@@ -30,14 +30,14 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         Peer there = region.peerOn(peer.storeId());
         if (there != null && there.id() != peer.id()) {
             return "another peer is already on store " + Long.toUnsignedString(peer.storeId());
         }
         return there != null && !there.isLearner()
                 ? "the peer is already a voter"
-                : Step.unusable(cluster, peer.storeId());
+                : Step.storeProblem(cluster, peer.storeId());
     }
 
     @Override
@@ -62,7 +62,7 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.slowMillis(sizeMib);
+        return Step.slowTimeoutMillis(sizeMib);
     }
 
     @Override
@@ -75,7 +75,7 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
 
     @Override
     public String text() {
-        return "add " + JointChange.name(peer, "learner") + JointChange.place(peer);
+        return "add " + JointChange.name(peer, "learner") + JointChange.onStore(peer);
     }
 
     @Override

@@ -25,11 +25,11 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
     }
 
     private static boolean promoted(Region region, Peer peer) {
-        return JointChange.is(region, peer, PeerRole.VOTER, PeerRole.INCOMING_VOTER);
+        return JointChange.hasRole(region, peer, PeerRole.VOTER, PeerRole.INCOMING_VOTER);
     }
 
     private static boolean demoted(Region region, Peer peer) {
-        return JointChange.is(region, peer, PeerRole.LEARNER, PeerRole.DEMOTING_VOTER);
+        return JointChange.hasRole(region, peer, PeerRole.LEARNER, PeerRole.DEMOTING_VOTER);
     }
 
     @Override
@@ -49,8 +49,8 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
-        return JointChange.hopeless(region, promoted, demoted, false);
+    public String staleReason(Cluster cluster, Region region) {
+        return JointChange.staleReason(region, promoted, demoted, false);
     }
 
     @Override
@@ -65,7 +65,7 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib) * (promoted.size() + demoted.size() + 1);
+        return Step.fastTimeoutMillis(sizeMib) * (promoted.size() + demoted.size() + 1);
     }
 
     @Override

@@ -59,8 +59,8 @@ public final class Hazards {
         if (losesLeader(region, then)) {
             return Hazard.LOSES_LEADER;
         }
-        int before = count(region.peers(), Hazards::votesLater);
-        int after = count(then, Hazards::votesLater);
+        int before = count(region.peers(), Hazards::isNewVoter);
+        int after = count(then, Hazards::isNewVoter);
         if (after < before && after < votersMin) {
             return Hazard.LOSES_REPLICA;
         }
@@ -85,8 +85,8 @@ public final class Hazards {
      * Returns the first hazard that the operator would cause even if every step succeeds, or null
      * if it is safe. An example is removing a healthy peer while another peer is down.
      */
-    public static Hazard ahead(Cluster cluster, Region region, Operator operator) {
-        boolean joint = Feature.JOINT_CONSENSUS.in(cluster.settings());
+    public static Hazard ofOperator(Cluster cluster, Region region, Operator operator) {
+        boolean joint = Feature.JOINT_CONSENSUS.supported(cluster.settings());
         Region now = region;
         for (Step step : operator.steps()) {
             Command.Action action = step.command(now, joint);
@@ -127,7 +127,7 @@ public final class Hazards {
      */
     public static int votersMin(Region region, List<Step> steps) {
         Set<Long> voters = new HashSet<>();
-        region.peers().stream().filter(Hazards::votesLater).forEach(p -> voters.add(p.storeId()));
+        region.peers().stream().filter(Hazards::isNewVoter).forEach(p -> voters.add(p.storeId()));
         int min = voters.size();
         for (Step step : steps) {
             if (step instanceof SwitchWitnesses) {
@@ -146,7 +146,7 @@ public final class Hazards {
 
     private static List<Peer> outOfJoint(Region region) {
         return region.peers().stream()
-                .map(peer -> peer.as(votesLater(peer) ? PeerRole.VOTER : PeerRole.LEARNER))
+                .map(peer -> peer.as(isNewVoter(peer) ? PeerRole.VOTER : PeerRole.LEARNER))
                 .toList();
     }
 
@@ -184,18 +184,18 @@ public final class Hazards {
                 && then.stream().noneMatch(p -> p.id() == leader.id() && !p.isLearner());
     }
 
-    private static boolean votesLater(Peer peer) {
+    private static boolean isNewVoter(Peer peer) {
         return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.INCOMING_VOTER;
     }
 
-    private static boolean votedBefore(Peer peer) {
+    private static boolean isOldVoter(Peer peer) {
         return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.DEMOTING_VOTER;
     }
 
     /** The joint state requires a majority of both the old and the new voters. */
     private static boolean quorum(Cluster cluster, Region region, List<Peer> peers) {
-        return majority(cluster, region, peers, Hazards::votedBefore)
-                && majority(cluster, region, peers, Hazards::votesLater);
+        return majority(cluster, region, peers, Hazards::isOldVoter)
+                && majority(cluster, region, peers, Hazards::isNewVoter);
     }
 
     private static boolean majority(

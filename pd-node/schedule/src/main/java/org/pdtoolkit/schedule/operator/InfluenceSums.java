@@ -49,7 +49,7 @@ final class InfluenceSums {
         Part before = parts.get(operator);
         if (before == null || !before.counted(operator, region)) {
             remove(operator);
-            Influence ahead = operator.ahead(region);
+            Influence ahead = operator.unfinishedInfluence(region);
             long mib = region.flow().sizeMib();
             parts.put(
                     operator,

@@ -10,13 +10,13 @@ final class JointChange {
     private JointChange() {}
 
     /** Returns whether the region has a peer with the same id and store, in the given role. */
-    static boolean is(Region region, Peer peer, PeerRole role) {
+    static boolean hasRole(Region region, Peer peer, PeerRole role) {
         Peer there = region.peerOn(peer.storeId());
         return there != null && there.id() == peer.id() && there.role() == role;
     }
 
-    static boolean is(Region region, Peer peer, PeerRole role, PeerRole other) {
-        return is(region, peer, role) || is(region, peer, other);
+    static boolean hasRole(Region region, Peer peer, PeerRole role, PeerRole other) {
+        return hasRole(region, peer, role) || hasRole(region, peer, other);
     }
 
     /** Returns an error message if the region lacks the peer, otherwise null. */
@@ -41,7 +41,7 @@ final class JointChange {
      *
      * @param leaving whether the region must already have entered the joint state
      */
-    static String hopeless(
+    static String staleReason(
             Region region, List<Peer> promoted, List<Peer> demoted, boolean leaving) {
         int inside = 0;
         for (Peer peer : promoted) {
@@ -51,7 +51,7 @@ final class JointChange {
                 return missing;
             }
             if (role == PeerRole.DEMOTING_VOTER || (leaving && role == PeerRole.LEARNER)) {
-                return "a peer to be promoted is a " + words(role);
+                return "a peer to be promoted is a " + roleName(role);
             }
             inside += role.joint() ? 1 : 0;
         }
@@ -62,7 +62,7 @@ final class JointChange {
                 return missing;
             }
             if (role == PeerRole.INCOMING_VOTER || (leaving && role == PeerRole.VOTER)) {
-                return "a peer to be demoted is a " + words(role);
+                return "a peer to be demoted is a " + roleName(role);
             }
             inside += role.joint() ? 1 : 0;
         }
@@ -73,7 +73,7 @@ final class JointChange {
         return joint == inside ? null : "other peers are in the joint state";
     }
 
-    private static String words(PeerRole role) {
+    private static String roleName(PeerRole role) {
         return switch (role) {
             case VOTER -> "voter";
             case LEARNER -> "learner";
@@ -90,12 +90,12 @@ final class JointChange {
                 + Long.toUnsignedString(peer.id());
     }
 
-    static String place(Peer peer) {
+    static String onStore(Peer peer) {
         return " on store " + Long.toUnsignedString(peer.storeId());
     }
 
     static String promotion(Peer peer) {
-        return "promote " + name(peer, "learner") + place(peer) + " to voter";
+        return "promote " + name(peer, "learner") + onStore(peer) + " to voter";
     }
 
     /** Formats the changes, each preceded by a comma. */
@@ -106,7 +106,7 @@ final class JointChange {
         }
         for (Peer peer : demoted) {
             text.append(", demote ").append(name(full(peer), "voter"));
-            text.append(place(peer)).append(" to learner");
+            text.append(onStore(peer)).append(" to learner");
         }
         return text.toString();
     }

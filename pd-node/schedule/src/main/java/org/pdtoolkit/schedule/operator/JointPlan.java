@@ -11,9 +11,9 @@ import org.pdtoolkit.schedule.region.PeerRole;
  * peers. The replica count never drops below the smaller of its initial and final values.
  */
 final class JointPlan {
-    private final Draft draft;
+    private final OperatorDraft draft;
 
-    JointPlan(Draft draft) {
+    JointPlan(OperatorDraft draft) {
         this.draft = draft;
     }
 

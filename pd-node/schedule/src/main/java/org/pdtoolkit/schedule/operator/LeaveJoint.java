@@ -15,28 +15,30 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public boolean finished(Region region) {
-        return promoted.stream().allMatch(peer -> JointChange.is(region, peer, PeerRole.VOTER))
-                && demoted.stream().allMatch(peer -> JointChange.is(region, peer, PeerRole.LEARNER))
+        return promoted.stream().allMatch(peer -> JointChange.hasRole(region, peer, PeerRole.VOTER))
+                && demoted.stream()
+                        .allMatch(peer -> JointChange.hasRole(region, peer, PeerRole.LEARNER))
                 && !region.inJointState();
     }
 
     @Override
     public long confVerGrowth(Region region) {
         boolean done =
-                promoted.stream().allMatch(peer -> JointChange.is(region, peer, PeerRole.VOTER))
+                promoted.stream()
+                                .allMatch(peer -> JointChange.hasRole(region, peer, PeerRole.VOTER))
                         && demoted.stream().allMatch(peer -> demotedOrGone(region, peer));
         return done ? promoted.size() + demoted.size() : 0;
     }
 
     private static boolean demotedOrGone(Region region, Peer peer) {
         return region.peerOn(peer.storeId()) == null
-                || JointChange.is(region, peer, PeerRole.LEARNER)
+                || JointChange.hasRole(region, peer, PeerRole.LEARNER)
                 || JointChange.noLongerWitness(region, peer);
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
-        String hopeless = JointChange.hopeless(region, promoted, demoted, true);
+    public String staleReason(Cluster cluster, Region region) {
+        String hopeless = JointChange.staleReason(region, promoted, demoted, true);
         if (hopeless != null) {
             return hopeless;
         }
@@ -54,7 +56,7 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib) * (promoted.size() + demoted.size() + 1);
+        return Step.fastTimeoutMillis(sizeMib) * (promoted.size() + demoted.size() + 1);
     }
 
     @Override

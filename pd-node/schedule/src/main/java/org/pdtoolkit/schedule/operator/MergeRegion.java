@@ -25,14 +25,14 @@ public record MergeRegion(Region source, Region target, boolean passive) impleme
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         return null;
     }
 
     @Override
     public void influence(Region region, Influence sum) {
         if (passive) {
-            everywhere(region, -1, sum);
+            addCounts(region, -1, sum);
         }
     }
 
@@ -40,7 +40,7 @@ public record MergeRegion(Region source, Region target, boolean passive) impleme
      * Adds {@code count} to the region count of each peer's store and to the leader count of the
      * leader's store.
      */
-    static void everywhere(Region region, int count, Influence sum) {
+    static void addCounts(Region region, int count, Influence sum) {
         for (Peer peer : region.peers()) {
             sum.add(peer.storeId(), StoreInfluence.ofRegions(count, 0));
         }
@@ -51,7 +51,7 @@ public record MergeRegion(Region source, Region target, boolean passive) impleme
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return 10 * Step.fastMillis(sizeMib);
+        return 10 * Step.fastTimeoutMillis(sizeMib);
     }
 
     @Override

@@ -238,7 +238,7 @@ public final class Operator {
     }
 
     /** Returns the influence of the unfinished steps. */
-    public Influence ahead(Region region) {
+    public Influence unfinishedInfluence(Region region) {
         Influence ahead = new Influence();
         for (Step step : steps.subList(currentStep, steps.size())) {
             if (!step.finished(region)) {

@@ -59,11 +59,11 @@ public final class OperatorBuilder {
         if (region.inJointState()) {
             throw new OperatorRefused("cannot build operator for region which is in joint state");
         }
-        return ofAny(cluster, region, description);
+        return allowingJointState(cluster, region, description);
     }
 
     /** Like {@link #of}, but allows the joint state. Use this only for leader transfers. */
-    static OperatorBuilder ofAny(Cluster cluster, Region region, String description) {
+    static OperatorBuilder allowingJointState(Cluster cluster, Region region, String description) {
         boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
         List<Rule> rules = ruled ? cluster.rules().of(region) : List.of();
         if (ruled && rules.isEmpty()) {
@@ -73,7 +73,7 @@ public final class OperatorBuilder {
     }
 
     /** Creates a builder that ignores placement rules. */
-    static OperatorBuilder unruled(Cluster cluster, Region region, String description) {
+    static OperatorBuilder ignoringRules(Cluster cluster, Region region, String description) {
         return withRules(cluster, region, description, List.of());
     }
 
@@ -268,7 +268,7 @@ public final class OperatorBuilder {
     }
 
     public Operator build() {
-        Draft draft = draft();
+        OperatorDraft draft = draft();
         String brief = draft.compare(wanted);
         if (awaited != null) {
             // The learner already exists, so this step sends no command and only waits.
@@ -285,8 +285,8 @@ public final class OperatorBuilder {
         return priority == null ? operator : operator.priority(priority);
     }
 
-    Draft draft() {
-        Draft draft = new Draft(cluster, region, rules);
+    OperatorDraft draft() {
+        OperatorDraft draft = new OperatorDraft(cluster, region, rules);
         draft.roles = roles;
         draft.leaders = leaders;
         draft.wantedLeader = leader;

@@ -26,12 +26,12 @@ final class OperatorRecords {
 
     /** Returns the region's last ended operator, or null if there is none. */
     Operator get(long regionId, long now) {
-        forgetOld(now);
+        removeExpired(now);
         return byRegion.get(regionId);
     }
 
     List<Operator> since(long from, long now) {
-        forgetOld(now);
+        removeExpired(now);
         List<Operator> found = new ArrayList<>();
         for (Operator operator : byRegion.values()) {
             if (operator.endedAt() >= from) {
@@ -41,7 +41,7 @@ final class OperatorRecords {
         return found;
     }
 
-    void forgetOld(long now) {
+    void removeExpired(long now) {
         Iterator<Operator> oldest = byRegion.values().iterator();
         while (oldest.hasNext() && now - oldest.next().endedAt() >= KEPT_MILLIS) {
             oldest.remove();

@@ -31,19 +31,19 @@ public final class Operators {
     private final WaitingOperators waiting = new WaitingOperators();
     private final OperatorRecords records = new OperatorRecords();
     private final InfluenceSums influence = new InfluenceSums();
-    private final Leftovers leftovers;
-    private final Admission admission;
-    private final Prospects prospects;
+    private final ResumableReplacements replacements;
+    private final OperatorAdmission admission;
+    private final StaleOperatorCheck staleCheck;
     private final StoreCosts costs;
-    private final Resends resends = new Resends();
+    private final ResendQueue resends = new ResendQueue();
     private OperatorWatch watch = OperatorWatch.NONE;
     private List<Command> commands = new ArrayList<>();
 
     public Operators(Cluster cluster) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
-        admission = new Admission(cluster, running, waiting);
-        leftovers = new Leftovers(cluster);
-        prospects = new Prospects(cluster);
+        admission = new OperatorAdmission(cluster, running, waiting);
+        replacements = new ResumableReplacements(cluster);
+        staleCheck = new StaleOperatorCheck(cluster);
         costs = new StoreCosts(cluster);
     }
 
@@ -66,9 +66,9 @@ public final class Operators {
             refuse(operators, CancelReason.EXCEED_STORE_LIMIT, OperatorEvent.EXCEED_LIMIT);
             return false;
         }
-        CancelReason against = admission.against(operators, false, watch);
+        CancelReason against = admission.rejectReason(operators, false, watch);
         if (against != null) {
-            operators.forEach(operator -> bury(operator, against));
+            operators.forEach(operator -> cancelUnstarted(operator, against));
             return false;
         }
         operators.forEach(this::start);
@@ -84,7 +84,7 @@ public final class Operators {
      * Adds operators to the waiting queue, then starts the same number of queued operators, which
      * need not be the same ones. The two operators of a merge must be adjacent in the list. An
      * operator may be substituted by one that resumes an interrupted replacement ({@link
-     * Leftovers}).
+     * ResumableReplacements}).
      *
      * @return the number of operators added to the queue
      */
@@ -92,7 +92,7 @@ public final class Operators {
         int taken = 0;
         int entries = 0;
         for (int i = 0; i < operators.size(); i++) {
-            List<Operator> entry = List.of(leftovers.instead(operators.get(i)));
+            List<Operator> entry = List.of(replacements.resumeOrKeep(operators.get(i)));
             Operator partner = operators.get(i).partner();
             if (partner != null) {
                 boolean paired = i + 1 < operators.size() && operators.get(i + 1) == partner;
@@ -103,9 +103,9 @@ public final class Operators {
                 entry = List.of(operators.get(i), partner);
                 i++;
             }
-            CancelReason against = admission.against(entry, false, watch);
+            CancelReason against = admission.rejectReason(entry, false, watch);
             if (against != null) {
-                entry.forEach(operator -> bury(operator, against));
+                entry.forEach(operator -> cancelUnstarted(operator, against));
                 continue;
             }
             waiting.put(entry);
@@ -122,15 +122,15 @@ public final class Operators {
 
     /** Starts the next admissible waiting operator, and cancels the rejected ones before it. */
     private void startWaiting() {
-        for (List<Operator> next = waiting.take(cluster.chance());
+        for (List<Operator> next = waiting.take(cluster.random());
                 next != null;
-                next = waiting.take(cluster.chance())) {
+                next = waiting.take(cluster.random())) {
             watch.happened(next.get(0), OperatorEvent.GET);
             if (exceedsLimits(next)) {
                 refuse(next, CancelReason.EXCEED_STORE_LIMIT, OperatorEvent.EXCEED_LIMIT);
                 continue;
             }
-            CancelReason against = admission.against(next, true, watch);
+            CancelReason against = admission.rejectReason(next, true, watch);
             if (against == null) {
                 next.forEach(this::start);
                 return;
@@ -142,7 +142,7 @@ public final class Operators {
     private void refuse(List<Operator> operators, CancelReason reason, OperatorEvent event) {
         for (Operator operator : operators) {
             watch.happened(operator, event);
-            bury(operator, reason);
+            cancelUnstarted(operator, reason);
         }
     }
 
@@ -154,7 +154,7 @@ public final class Operators {
     private void start(Operator operator) {
         Operator partner = operator.partner();
         if (partner != null && partner.status().ended()) {
-            bury(operator, CancelReason.RELATED_MERGE_REGION);
+            cancelUnstarted(operator, CancelReason.RELATED_MERGE_REGION);
             return;
         }
         Operator old = running.get(operator.regionId());
@@ -167,7 +167,7 @@ public final class Operators {
         count(operator, 1);
         costs.take(operator);
         watch.happened(operator, OperatorEvent.START);
-        proceed(operator, cluster.regions().get(operator.regionId()), false);
+        dispatch(operator, cluster.regions().get(operator.regionId()), false);
         watch.happened(operator, OperatorEvent.CREATE);
     }
 
@@ -183,7 +183,7 @@ public final class Operators {
     public void onHeartbeat(Region region) {
         Operator operator = running.get(region.id());
         if (operator != null) {
-            proceed(operator, region, true);
+            dispatch(operator, region, true);
             if (operator.status().ended()) {
                 startWaiting();
             }
@@ -193,7 +193,8 @@ public final class Operators {
     /** Expires waiting operators and resends commands. Call this about every 500 ms. */
     public void tick() {
         long now = cluster.now();
-        waiting.takeExpired(now).forEach(operator -> bury(operator, CancelReason.EXPIRED));
+        waiting.takeExpired(now)
+                .forEach(operator -> cancelUnstarted(operator, CancelReason.EXPIRED));
         for (Operator operator = resends.take(now);
                 operator != null;
                 operator = resends.take(now)) {
@@ -208,14 +209,14 @@ public final class Operators {
                 watch.happened(operator, OperatorEvent.DISAPPEAR);
                 cancel(operator, CancelReason.EPOCH_NOT_MATCH);
             } else {
-                proceed(operator, region, false);
+                dispatch(operator, region, false);
             }
             if (operator.status().ended()) {
                 startWaiting();
             }
         }
-        records.forgetOld(now);
-        leftovers.forgetOld(now);
+        records.removeExpired(now);
+        replacements.removeExpired(now);
     }
 
     private static boolean isOlder(Operator operator, Region region) {
@@ -225,9 +226,9 @@ public final class Operators {
     /**
      * Skips finished steps, then sends the command of the current step.
      *
-     * @param reported see {@link Prospects#against}
+     * @param reported see {@link StaleOperatorCheck#cancelReason}
      */
-    private void proceed(Operator operator, Region region, boolean reported) {
+    private void dispatch(Operator operator, Region region, boolean reported) {
         int done = operator.currentStep();
         long since = operator.stepStartedAt();
         Step step = operator.advance(region, cluster.now());
@@ -245,14 +246,14 @@ public final class Operators {
         } else if (operator.mergePrepared(region)) {
             // The source is about to disappear. Canceling would let its neighbors choose it as a
             // merge target.
-            resends.plan(operator, cluster.now());
+            resends.schedule(operator, cluster.now());
         } else {
             watch.happened(operator, OperatorEvent.CHECK);
             influence.update(operator, region);
-            CancelReason against = prospects.against(operator, step, region, reported);
+            CancelReason against = staleCheck.cancelReason(operator, step, region, reported);
             if (against == null) {
                 send(operator, step, region);
-                resends.plan(operator, cluster.now());
+                resends.schedule(operator, cluster.now());
             } else {
                 boolean away = against == CancelReason.STORE_UNAVAILABLE;
                 watch.happened(
@@ -264,7 +265,7 @@ public final class Operators {
 
     private void send(Operator operator, Step step, Region region) {
         Command.Action action =
-                step.command(region, Feature.JOINT_CONSENSUS.in(cluster.settings()));
+                step.command(region, Feature.JOINT_CONSENSUS.supported(cluster.settings()));
         if (action == null || region.leader() == null) {
             return;
         }
@@ -311,10 +312,10 @@ public final class Operators {
         running.remove(operator.regionId());
         count(operator, -1);
         influence.remove(operator);
-        costs.giveBack(operator);
+        costs.release(operator);
         watch.happened(operator, OperatorEvent.REMOVE);
         record(operator);
-        leftovers.ended(operator);
+        replacements.ended(operator);
         Operator partner = operator.partner();
         if (partner != null && running.get(partner.regionId()) == partner) {
             cancel(partner, CancelReason.RELATED_MERGE_REGION);
@@ -322,7 +323,7 @@ public final class Operators {
     }
 
     /** Cancels and records an operator that never started. */
-    private void bury(Operator operator, CancelReason reason) {
+    private void cancelUnstarted(Operator operator, CancelReason reason) {
         operator.cancel(reason, cluster.now());
         record(operator);
     }
@@ -386,7 +387,7 @@ public final class Operators {
         for (Operator operator : running.values()) {
             Region region = cluster.regions().get(operator.regionId());
             if (region != null && span.covers(region.span())) {
-                sum.add(operator.ahead(region));
+                sum.add(operator.unfinishedInfluence(region));
             }
         }
         return sum;

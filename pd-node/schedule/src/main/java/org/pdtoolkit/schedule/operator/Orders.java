@@ -87,7 +87,7 @@ public final class Orders {
             long to,
             List<Long> any,
             Kind... kinds) {
-        return OperatorBuilder.ofAny(cluster, region, description)
+        return OperatorBuilder.allowingJointState(cluster, region, description)
                 .leader(to)
                 .leaders(any)
                 .kinds(kinds)
@@ -97,7 +97,7 @@ public final class Orders {
     /** Like {@link #transferLeader}, but also allows a store that rejects leaders. */
     public static Operator forceLeader(
             Cluster cluster, Region region, String description, long to, Kind... kinds) {
-        return OperatorBuilder.unruled(cluster, region, description)
+        return OperatorBuilder.ignoringRules(cluster, region, description)
                 .leader(to)
                 .forcedLeader()
                 .kinds(kinds)
@@ -130,7 +130,8 @@ public final class Orders {
         if (!region.inJointState()) {
             throw new OperatorRefused("the region is not in joint state");
         }
-        Draft draft = OperatorBuilder.unruled(cluster, region, LEAVE_JOINT_STATE).draft();
+        OperatorDraft draft =
+                OperatorBuilder.ignoringRules(cluster, region, LEAVE_JOINT_STATE).draft();
         for (Peer peer : region.peers()) {
             draft.target.put(peer.storeId(), peer);
             if (peer.role() == PeerRole.INCOMING_VOTER) {
@@ -142,7 +143,7 @@ public final class Orders {
         if (draft.mayLead(draft.origin.get(draft.originLeader), true)) {
             draft.wantedLeader = draft.originLeader;
         }
-        String brief = Brief.of(draft);
+        String brief = OperatorBrief.of(draft);
         draft.chooseLeader();
         if (draft.wantedLeader == 0) {
             // Stores reject demoting the leader, so fall back to any other voter.
@@ -202,7 +203,7 @@ public final class Orders {
         }
         Set<Kind> all = setOf(kinds);
         List<Step> steps = new ArrayList<>();
-        if (!samePlaces(source, target)) {
+        if (!samePlacement(source, target)) {
             Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
             for (Peer peer : target.peers()) {
                 peers.put(peer.storeId(), new Peer(0, peer.storeId(), peer.role(), peer.witness()));
@@ -225,7 +226,7 @@ public final class Orders {
         return List.of(active, active.partner(target, new MergeRegion(source, target, true)));
     }
 
-    private static boolean samePlaces(Region one, Region other) {
+    private static boolean samePlacement(Region one, Region other) {
         return one.peers().size() == other.peers().size()
                 && one.peers().stream()
                         .allMatch(
@@ -271,7 +272,7 @@ public final class Orders {
                         .map(Peer::storeId)
                         .sorted(Long::compareUnsigned)
                         .toList();
-        return voters.isEmpty() ? 0 : voters.get(cluster.chance().nextInt(voters.size()));
+        return voters.isEmpty() ? 0 : voters.get(cluster.random().nextInt(voters.size()));
     }
 
     private static Set<Kind> setOf(Kind... kinds) {

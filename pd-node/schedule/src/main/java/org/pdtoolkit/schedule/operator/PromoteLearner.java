@@ -14,7 +14,7 @@ public record PromoteLearner(Peer peer) implements Step {
 
     @Override
     public boolean finished(Region region) {
-        return JointChange.is(region, peer, PeerRole.VOTER);
+        return JointChange.hasRole(region, peer, PeerRole.VOTER);
     }
 
     @Override
@@ -23,7 +23,7 @@ public record PromoteLearner(Peer peer) implements Step {
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         return JointChange.missing(region, peer);
     }
 
@@ -39,7 +39,7 @@ public record PromoteLearner(Peer peer) implements Step {
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib);
+        return Step.fastTimeoutMillis(sizeMib);
     }
 
     @Override

@@ -26,7 +26,7 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         Peer leader = region.leader();
         return leader != null && leader.storeId() == peer.storeId()
                 ? "the leader is on store " + Long.toUnsignedString(peer.storeId())
@@ -51,7 +51,7 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib);
+        return Step.fastTimeoutMillis(sizeMib);
     }
 
     @Override

@@ -22,9 +22,9 @@ final class SinglePlan {
      */
     private record Round(long leaderFirst, Peer add, Peer promote, long leaderThen, Peer remove) {}
 
-    private final Draft draft;
+    private final OperatorDraft draft;
 
-    SinglePlan(Draft draft) {
+    SinglePlan(OperatorDraft draft) {
         this.draft = draft;
     }
 
@@ -170,7 +170,7 @@ final class SinglePlan {
         Round best = null;
         int[] most = null;
         for (Round round : rounds) {
-            int[] merits = merits(round);
+            int[] merits = scores(round);
             if (most == null || Arrays.compare(merits, most) > 0) {
                 best = round;
                 most = merits;
@@ -180,10 +180,10 @@ final class SinglePlan {
     }
 
     /** Returns the round's scores, which are compared lexicographically. */
-    private int[] merits(Round round) {
+    private int[] scores(Round round) {
         return new int[] {
             // Keep the replicas isolated while the steps run.
-            nearness(round),
+            labelMatch(round),
             // Avoid sending snapshots from a store that is being removed.
             round.add == null || draft.up(round.leaderFirst) ? 1 : 0,
             // A newly added peer may reject a leader transfer (tikv#3819).
@@ -194,7 +194,7 @@ final class SinglePlan {
         };
     }
 
-    private int nearness(Round round) {
+    private int labelMatch(Round round) {
         if (round.add == null || round.remove == null) {
             return 0;
         }

@@ -28,18 +28,18 @@ public record SplitRegion(KeySpan span, Command.SplitPolicy policy, List<Bytes> 
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         return null;
     }
 
     @Override
     public void influence(Region region, Influence sum) {
-        MergeRegion.everywhere(region, 1, sum);
+        MergeRegion.addCounts(region, 1, sum);
     }
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib);
+        return Step.fastTimeoutMillis(sizeMib);
     }
 
     @Override

@@ -27,7 +27,7 @@ public sealed interface Step
     long confVerGrowth(Region region);
 
     /** Returns why the step can no longer finish, or null if it still can. */
-    String hopeless(Cluster cluster, Region region);
+    String staleReason(Cluster cluster, Region region);
 
     /** Returns whether the step can be executed with only the reachable stores. */
     default boolean possible(LongPredicate reachable) {
@@ -53,19 +53,19 @@ public sealed interface Step
     String metricName();
 
     /** Returns the timeout for steps that copy data: 6 s per MiB, at least 10 minutes. */
-    static long slowMillis(long sizeMib) {
+    static long slowTimeoutMillis(long sizeMib) {
         return 1_000 * Math.max(600, 6 * sizeMib);
     }
 
     /**
      * Returns the timeout for steps that take a few heartbeats: 0.6 s per MiB, at least 1 minute.
      */
-    static long fastMillis(long sizeMib) {
+    static long fastTimeoutMillis(long sizeMib) {
         return 1_000 * Math.max(60, 6 * sizeMib / 10);
     }
 
     /** Returns an error message if the store is unknown or down, otherwise null. */
-    static String unusable(Cluster cluster, long storeId) {
+    static String storeProblem(Cluster cluster, long storeId) {
         Store store = cluster.stores().get(storeId);
         if (store == null) {
             return "store " + Long.toUnsignedString(storeId) + " does not exist";

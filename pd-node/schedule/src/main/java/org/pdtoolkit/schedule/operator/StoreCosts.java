@@ -50,7 +50,7 @@ final class StoreCosts {
                         });
     }
 
-    void giveBack(Operator operator) {
+    void release(Operator operator) {
         influence(operator)
                 .stores()
                 .forEach(
@@ -58,7 +58,7 @@ final class StoreCosts {
                             for (Change change : Change.values()) {
                                 long cost = costs.cost(change);
                                 if (cost != 0) {
-                                    cluster.limits().giveBack(storeId, change, cost);
+                                    cluster.limits().release(storeId, change, cost);
                                 }
                             }
                         });

@@ -37,14 +37,14 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         return peers.stream()
                 .map(
                         peer -> {
                             String missing = JointChange.missing(region, peer);
                             return missing != null
                                     ? missing
-                                    : Step.unusable(cluster, peer.storeId());
+                                    : Step.storeProblem(cluster, peer.storeId());
                         })
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -77,9 +77,9 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
     public long timeoutMillis(long sizeMib) {
         long full = peers.stream().filter(peer -> !peer.witness()).count();
         if (!batch) {
-            return full == 0 ? Step.fastMillis(sizeMib) : Step.slowMillis(sizeMib);
+            return full == 0 ? Step.fastTimeoutMillis(sizeMib) : Step.slowTimeoutMillis(sizeMib);
         }
-        return Step.slowMillis(sizeMib) * (full + 1);
+        return Step.slowTimeoutMillis(sizeMib) * (full + 1);
     }
 
     @Override
@@ -96,7 +96,7 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
     private String text(Peer peer) {
         return "switch peer "
                 + Long.toUnsignedString(peer.id())
-                + JointChange.place(peer)
+                + JointChange.onStore(peer)
                 + (peer.witness() ? " to witness" : " to non-witness");
     }
 

@@ -30,7 +30,7 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
     }
 
     @Override
-    public String hopeless(Cluster cluster, Region region) {
+    public String staleReason(Cluster cluster, Region region) {
         List<String> problems = new ArrayList<>();
         for (long storeId : targets()) {
             String problem = problem(cluster, region, storeId);
@@ -49,7 +49,7 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
         }
         return peer.isLearner()
                 ? "the peer on store " + Long.toUnsignedString(storeId) + " is a learner"
-                : Step.unusable(cluster, storeId);
+                : Step.storeProblem(cluster, storeId);
     }
 
     /** Returns all acceptable target stores, the preferred one first. */
@@ -74,7 +74,7 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
 
     @Override
     public long timeoutMillis(long sizeMib) {
-        return Step.fastMillis(sizeMib);
+        return Step.fastTimeoutMillis(sizeMib);
     }
 
     @Override

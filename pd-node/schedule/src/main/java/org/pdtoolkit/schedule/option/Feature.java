@@ -19,8 +19,8 @@ public enum Feature {
      */
     READ_CPU_STATISTICS(8, 5, 7) {
         @Override
-        public boolean in(Settings settings) {
-            return super.in(settings)
+        public boolean supported(Settings settings) {
+            return super.supported(settings)
                     && !settings.text(Setting.CLUSTER_VERSION).matches("v?9\\.0\\.0-alpha.*");
         }
     };
@@ -35,7 +35,7 @@ public enum Feature {
         since = new int[] {major, minor, patch, 1};
     }
 
-    public boolean in(Settings settings) {
+    public boolean supported(Settings settings) {
         String version = settings.text(Setting.CLUSTER_VERSION);
         return version.equals(Setting.CLUSTER_VERSION.standard())
                 || Arrays.compare(parts(version), since) >= 0;

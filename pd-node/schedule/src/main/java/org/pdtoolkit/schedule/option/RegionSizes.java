@@ -28,7 +28,7 @@ public record RegionSizes(long maxMib, long splitMib, long maxKeys, long splitKe
     }
 
     /** Returns the maximum number of keys in a region that may be merged. */
-    public static long mergedKeys(Settings settings) {
+    public static long maxMergeKeys(Settings settings) {
         long keys = settings.count(Setting.MAX_MERGE_REGION_KEYS);
         return keys == 0 ? settings.count(Setting.MAX_MERGE_REGION_SIZE) * KEYS_PER_MIB : keys;
     }

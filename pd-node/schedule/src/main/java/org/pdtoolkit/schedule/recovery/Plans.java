@@ -53,13 +53,13 @@ final class Plans {
                 (id, draft) -> {
                     List<String> lines = new ArrayList<>();
                     if (!draft.forced.isEmpty()) {
-                        lines.add("force leader on regions: " + Texts.ids(draft.forced));
+                        lines.add("force leader on regions: " + PlanFormatter.ids(draft.forced));
                     }
-                    draft.demotions.forEach(demotion -> lines.add(Texts.of(demotion)));
+                    draft.demotions.forEach(demotion -> lines.add(PlanFormatter.of(demotion)));
                     for (long region : draft.tombstones) {
                         lines.add("tombstone the peer of region " + Long.toUnsignedString(region));
                     }
-                    draft.creations.forEach(region -> lines.add(Texts.creation(region)));
+                    draft.creations.forEach(region -> lines.add(PlanFormatter.creation(region)));
                     if (!lines.isEmpty()) {
                         texts.put("store " + Long.toUnsignedString(id), lines);
                     }

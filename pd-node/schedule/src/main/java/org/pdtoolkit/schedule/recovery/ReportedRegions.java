@@ -37,7 +37,7 @@ final class ReportedRegions {
      *
      * @param reports the reports of all surviving stores
      */
-    ReportedRegions(Collection<List<PeerReport>> reports, Survivors survivors) {
+    ReportedRegions(Collection<List<PeerReport>> reports, StoreLiveness survivors) {
         for (List<PeerReport> ofStore : reports) {
             for (PeerReport report : ofStore) {
                 peers.computeIfAbsent(report.region().id(), id -> new ArrayList<>()).add(report);
@@ -65,7 +65,7 @@ final class ReportedRegions {
      * them.
      */
     private static List<Peer> orphans(
-            Region region, List<PeerReport> reports, Survivors survivors) {
+            Region region, List<PeerReport> reports, StoreLiveness survivors) {
         return region.peers().stream()
                 .filter(peer -> !survivors.isLost(peer))
                 .filter(peer -> reports.stream().noneMatch(r -> r.storeId() == peer.storeId()))

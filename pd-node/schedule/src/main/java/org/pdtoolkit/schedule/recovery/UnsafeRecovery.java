@@ -33,19 +33,19 @@ public final class UnsafeRecovery {
      * A request to start unsafe recovery.
      *
      * @param lostStores the stores that have failed permanently
-     * @param guess auto-detect mode: no stores are specified, and every store not known to be alive
-     *     counts as failed
+     * @param autoDetect auto-detect mode: no stores are specified, and every store not known to be
+     *     alive counts as failed
      * @param timeoutMillis the timeout for the whole recovery
      * @param planMillis the time after which a plan is resent to a store that has not reported; 0
      *     for PD's default
-     * @param sure whether new empty regions may overlap existing peers
+     * @param disableParanoidCheck whether new empty regions may overlap existing peers
      */
     public record Request(
             Set<Long> lostStores,
-            boolean guess,
+            boolean autoDetect,
             long timeoutMillis,
             long planMillis,
-            boolean sure) {
+            boolean disableParanoidCheck) {
         public Request {
             TreeSet<Long> sorted = new TreeSet<>(Long::compareUnsigned);
             sorted.addAll(lostStores);
@@ -76,8 +76,8 @@ public final class UnsafeRecovery {
     private final List<Long> spareIds = new ArrayList<>();
     private Stage stage = Stage.IDLE;
     private Request request;
-    private Survivors survivors;
-    private Affected affected;
+    private StoreLiveness survivors;
+    private AffectedData affected;
     private Plans plans = new Plans();
     private String error;
     private boolean changed;
@@ -101,7 +101,7 @@ public final class UnsafeRecovery {
         if (running()) {
             throw new RecoveryRefused(Problem.RUNNING, 0);
         }
-        if (!wanted.guess() && wanted.lostStores().isEmpty()) {
+        if (!wanted.autoDetect() && wanted.lostStores().isEmpty()) {
             throw new RecoveryRefused(Problem.NO_STORE, 0);
         }
         for (long id : wanted.lostStores()) {
@@ -136,8 +136,8 @@ public final class UnsafeRecovery {
         }
         Set<Long> alive = new TreeSet<>(Long::compareUnsigned);
         alive.addAll(reports.keySet());
-        survivors = new Survivors(wanted.lostStores(), alive, wanted.guess());
-        affected = new Affected();
+        survivors = new StoreLiveness(wanted.lostStores(), alive, wanted.autoDetect());
+        affected = new AffectedData();
         error = null;
         changed = false;
         step = firstStep;
@@ -179,7 +179,7 @@ public final class UnsafeRecovery {
                 reports.put(storeId, List.copyOf(reported));
             }
             if (!reports.isEmpty() && missing() == 0) {
-                goOn();
+                advanceStage();
             }
         } catch (RecoveryFailure e) {
             fail(e.getMessage());
@@ -230,9 +230,9 @@ public final class UnsafeRecovery {
         return plans.plan(storeId, step);
     }
 
-    private void goOn() {
+    private void advanceStage() {
         ReportedRegions reported = new ReportedRegions(reports.values(), survivors);
-        PlanMaker maker = new PlanMaker(cluster, survivors, reported, affected);
+        RecoveryPlanner maker = new RecoveryPlanner(cluster, survivors, reported, affected);
         for (Stage next : stage.next()) {
             if (next == Stage.CREATE && !hasIds(2 * maker.holes())) {
                 // Retry on the next heartbeat.
@@ -240,12 +240,12 @@ public final class UnsafeRecovery {
             }
             Plans found =
                     switch (next) {
-                        case GIVE_UP_TIFLASH -> maker.giveUpTiflash();
-                        case FORCE_MERGING -> maker.force(true);
-                        case FORCE -> maker.force(false);
+                        case GIVE_UP_TIFLASH -> maker.tombstoneTiflash();
+                        case FORCE_MERGING -> maker.forceLeaders(true);
+                        case FORCE -> maker.forceLeaders(false);
                         case DEMOTE -> maker.demote();
-                        case CREATE -> maker.create(spareIds, request.sure());
-                        case RELEASE -> maker.release();
+                        case CREATE -> maker.create(spareIds, request.disableParanoidCheck());
+                        case RELEASE -> maker.exitForceLeaders();
                         case IDLE, COLLECT, FINISHED, FAILED -> throw new IllegalStateException();
                     };
             if (!found.isEmpty()) {
@@ -255,7 +255,7 @@ public final class UnsafeRecovery {
             }
         }
         if (error == null && changed) {
-            forget(reported);
+            evictChangedRegions(reported);
         }
         enter(error == null ? Stage.FINISHED : Stage.FAILED, new Plans());
     }
@@ -275,7 +275,7 @@ public final class UnsafeRecovery {
      * Evicts changed regions from the cache, so that their next heartbeats are not rejected as
      * stale.
      */
-    private void forget(ReportedRegions reported) {
+    private void evictChangedRegions(ReportedRegions reported) {
         List<Long> ids = new ArrayList<>();
         cluster.regions()
                 .snapshot()
@@ -336,10 +336,10 @@ public final class UnsafeRecovery {
         List<String> details = new ArrayList<>();
         if (entered == Stage.COLLECT) {
             details.add(
-                    request.guess()
+                    request.autoDetect()
                             ? "auto detect mode with no specified Failed stores"
-                            : "Failed stores " + Texts.ids(request.lostStores()));
-            if (request.sure()) {
+                            : "Failed stores " + PlanFormatter.ids(request.lostStores()));
+            if (request.disableParanoidCheck()) {
                 details.add("paranoid check disabled");
             }
             if (request.planMillis() != PLAN_MILLIS) {
@@ -404,8 +404,8 @@ public final class UnsafeRecovery {
                     (report != null ? answered : silent).add(id);
                 });
         return List.of(
-                "Stores that have not dispatched plan: " + Texts.ids(unasked),
-                "Stores that have reported to PD: " + Texts.ids(answered),
-                "Stores that have not reported to PD: " + Texts.ids(asked));
+                "Stores that have not dispatched plan: " + PlanFormatter.ids(unasked),
+                "Stores that have reported to PD: " + PlanFormatter.ids(answered),
+                "Stores that have not reported to PD: " + PlanFormatter.ids(asked));
     }
 }

@@ -177,20 +177,20 @@ final class IdMap {
      * @param after the last region of the previous page, which may have been removed since; null
      *     for the first page
      */
-    List<Region> part(Region after, int limit) {
+    List<Region> page(Region after, int limit) {
         List<Region> found = new ArrayList<>(Math.min(limit, size));
-        part(root, 0, after, limit, found);
+        page(root, 0, after, limit, found);
         return found;
     }
 
-    private static void part(Node node, int level, Region after, int limit, List<Region> found) {
+    private static void page(Node node, int level, Region after, int limit, List<Region> found) {
         long first = after == null ? 1 : bit(after.id(), level);
         Object border = after == null ? null : node.get(first);
         for (int at = node.position(first); at < node.slots.length && found.size() < limit; at++) {
             Object slot = node.slots[at];
             Region left = slot == border ? after : null;
             if (slot instanceof Node child) {
-                part(child, level + 1, left, limit, found);
+                page(child, level + 1, left, limit, found);
             } else if (left == null || isBefore(left, (Region) slot)) {
                 found.add((Region) slot);
             }

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * A B+ tree of {@link Place} entries, ordered by start key. Each node tracks its subtree size, so
- * entries can also be accessed by zero-based position.
+ * A B+ tree of {@link RegionStart} entries, ordered by start key. Each node tracks its subtree
+ * size, so entries can also be accessed by zero-based position.
  *
  * <p>{@link #copy()} takes constant time. Both trees then share all nodes and copy a node on first
  * write. Nodes filled in key order stay full. A node that is less than a quarter full is merged
@@ -68,12 +68,12 @@ final class KeyTree {
             return child;
         }
 
-        Place place(int at) {
-            return (Place) slots[at];
+        RegionStart place(int at) {
+            return (RegionStart) slots[at];
         }
 
         private Bytes keyOf(Object slot) {
-            return leaf ? ((Place) slot).start() : ((Node) slot).low;
+            return leaf ? ((RegionStart) slot).start() : ((Node) slot).low;
         }
 
         private int sizeOf(Object slot) {
@@ -132,7 +132,7 @@ final class KeyTree {
     }
 
     /** Returns the entry at a position in {@code [0, size)}. */
-    Place get(int position) {
+    RegionStart get(int position) {
         int left = position;
         Node node = root;
         while (!node.leaf) {
@@ -147,13 +147,13 @@ final class KeyTree {
     }
 
     /** Visits the entries at positions {@code [from, until)} in order. The positions must exist. */
-    void each(int from, int until, Consumer<Place> action) {
+    void each(int from, int until, Consumer<RegionStart> action) {
         if (from < until) {
             each(root, from, until, action);
         }
     }
 
-    private static void each(Node node, int from, int until, Consumer<Place> action) {
+    private static void each(Node node, int from, int until, Consumer<RegionStart> action) {
         if (node.leaf) {
             for (int i = from; i < Math.min(until, node.count); i++) {
                 action.accept(node.place(i));
@@ -171,7 +171,7 @@ final class KeyTree {
     }
 
     /** Returns the last entry whose start key is at most {@code key}, or null. */
-    Place atOrBelow(Bytes key) {
+    RegionStart atOrBelow(Bytes key) {
         Node node = root;
         int at = node == null ? -1 : node.floor(key);
         while (at >= 0 && !node.leaf) {
@@ -215,7 +215,7 @@ final class KeyTree {
     }
 
     /** Adds an entry, or replaces the entry with the same start key. */
-    void put(Place place) {
+    void put(RegionStart place) {
         if (root == null) {
             root = new Node(owner, true, place.start());
         }
@@ -233,7 +233,7 @@ final class KeyTree {
      * Inserts into a node that this tree owns. Returns the new right sibling if the node split,
      * otherwise null.
      */
-    private Node put(Node node, Place place) {
+    private Node put(Node node, RegionStart place) {
         if (place.start().compareTo(node.low) < 0) {
             node.low = place.start();
         }

@@ -56,7 +56,7 @@ public final class Region {
         start = from.span.start();
         end = from.span.end();
         peers = List.copyOf(from.peers);
-        leader = ownOf(from.leader);
+        leader = canonical(from.leader);
         downPeers = List.copyOf(from.downPeers);
         pendingPeers = List.copyOf(from.pendingPeers);
         flow = from.flow;
@@ -65,7 +65,7 @@ public final class Region {
     }
 
     /** Returns the equal instance from the peer list, if any, to avoid keeping a duplicate. */
-    private Peer ownOf(Peer peer) {
+    private Peer canonical(Peer peer) {
         Peer own = peer == null ? null : peer(peer.id());
         return own != null && own.equals(peer) ? own : peer;
     }
@@ -78,7 +78,7 @@ public final class Region {
         shareKeys(known.start, known.end);
         if (peers.equals(known.peers)) {
             peers = known.peers;
-            leader = ownOf(leader);
+            leader = canonical(leader);
         }
     }
 
@@ -167,7 +167,7 @@ public final class Region {
      * Stamps a new heartbeat with the current leadership. Must be called before this region is
      * published to other threads.
      */
-    void takenIn(int leadership) {
+    void stampLeadership(int leadership) {
         if (reportedIn == JUST_NOW) {
             reportedIn = leadership;
         }
@@ -203,12 +203,12 @@ public final class Region {
                 && rest().equals(other.rest())
                 && peers.equals(other.peers)
                 && sameLeader(other)
-                && sameTroubles(other)
+                && sameUnhealthyPeers(other)
                 && details.equals(other.details.inheriting(details));
     }
 
     /** Returns whether the same peers are down and pending, ignoring the down time. */
-    private boolean sameTroubles(Region other) {
+    private boolean sameUnhealthyPeers(Region other) {
         return samePeerIds(pendingPeers, other.pendingPeers)
                 && downPeers.size() == other.downPeers.size()
                 && downPeers.stream().allMatch(down -> other.down(down.peer().id()) != null);

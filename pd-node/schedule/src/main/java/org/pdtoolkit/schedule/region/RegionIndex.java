@@ -111,7 +111,7 @@ public final class RegionIndex extends Regions {
      * @return the removed regions, except the one with the same id
      */
     public List<Region> put(Region region) {
-        region.takenIn(leadership);
+        region.stampLeadership(leadership);
         Region known = get(region.id());
         if (known != null && known.sameKeys(region)) {
             overlapKeys = null;
@@ -139,7 +139,7 @@ public final class RegionIndex extends Regions {
         Region next = next(region);
         region.shareKeys(
                 previous == null ? null : previous.endKey(), next == null ? null : next.startKey());
-        Place place = new Place(region.startKey(), region.id());
+        RegionStart place = new RegionStart(region.startKey(), region.id());
         byId.put(region);
         byStart.put(place);
         enterStores(region, place);
@@ -197,7 +197,7 @@ public final class RegionIndex extends Regions {
         byId.remove(region.id());
     }
 
-    private void enterStores(Region region, Place place) {
+    private void enterStores(Region region, RegionStart place) {
         count(region, 1);
         for (Peer peer : region.peers()) {
             byStore.computeIfAbsent(peer.storeId(), id -> new StoreRegions(this))
@@ -239,8 +239,8 @@ public final class RegionIndex extends Regions {
      *
      * @param after the last region of the previous page; null for the first page
      */
-    public List<Region> part(Region after, int limit) {
-        return byId.part(after, limit);
+    public List<Region> page(Region after, int limit) {
+        return byId.page(after, limit);
     }
 
     /** Returns the total approximate size of all regions, counting each region once. */
@@ -255,7 +255,7 @@ public final class RegionIndex extends Regions {
     public void forgetReports() {
         leadership++;
         reported = 0;
-        byStore.values().forEach(StoreRegions::forgetReports);
+        byStore.values().forEach(StoreRegions::resetReported);
     }
 
     /** Returns the number of regions that have sent a heartbeat in this term. */

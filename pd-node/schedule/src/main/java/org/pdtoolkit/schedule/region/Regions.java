@@ -44,7 +44,7 @@ class Regions implements RegionReads {
 
     @Override
     public Region at(Bytes key) {
-        Place place = byStart.atOrBelow(key);
+        RegionStart place = byStart.atOrBelow(key);
         Region region = place == null ? null : byId.get(place.id());
         return region != null && region.contains(key) ? region : null;
     }

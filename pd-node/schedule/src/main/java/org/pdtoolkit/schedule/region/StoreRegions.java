@@ -44,7 +44,7 @@ public final class StoreRegions {
         }
     }
 
-    void add(Place place, Region region, Peer peer) {
+    void add(RegionStart place, Region region, Peer peer) {
         for (Part part : PARTS) {
             if (isPart(part, region, peer)) {
                 places[part.ordinal()].put(place);
@@ -115,7 +115,7 @@ public final class StoreRegions {
         return sizeMib(Part.LEADER) + sizeMib(Part.FOLLOWER) + sizeMib(Part.LEARNER);
     }
 
-    void forgetReports() {
+    void resetReported() {
         reported = 0;
     }
 

@@ -59,14 +59,16 @@ public final class DrAutoSync {
                 if (otherStores) {
                     yield among(DrState.ASYNC_WAIT, outlook);
                 }
-                yield allKnow(outlook, knows) ? among(DrState.ASYNC, outlook) : Optional.empty();
+                yield allAcknowledged(outlook, knows)
+                        ? among(DrState.ASYNC, outlook)
+                        : Optional.empty();
             }
             case ASYNC -> {
                 if (outlook.bothVote()
                         && unixMillis - now.sinceMillis() > places.waitRecoverMillis()) {
                     yield everywhere(DrState.SYNC_RECOVER);
                 }
-                yield otherStores && allKnow(outlook, knows)
+                yield otherStores && allAcknowledged(outlook, knows)
                         ? among(DrState.ASYNC, outlook)
                         : Optional.empty();
             }
@@ -79,7 +81,7 @@ public final class DrAutoSync {
         };
     }
 
-    private static boolean allKnow(DrOutlook outlook, Predicate<Long> knows) {
+    private static boolean allAcknowledged(DrOutlook outlook, Predicate<Long> knows) {
         return outlook.primaryUp().stream().allMatch(knows);
     }
 

@@ -20,7 +20,7 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
     }
 
     /** The stores of one zone. */
-    private record Place(List<Store> up, List<Store> down) {
+    private record Zone(List<Store> up, List<Store> down) {
         /**
          * Returns the number of the rule's voters that are up in this zone in the worst-case
          * placement.
@@ -38,7 +38,7 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
      */
     public static boolean known(Collection<Store> stores, DrPlaces places, long now) {
         return Stream.of(places.primary(), places.dr())
-                .flatMap(zone -> place(stores, places, zone, now).up().stream())
+                .flatMap(zone -> zoneStores(stores, places, zone, now).up().stream())
                 .allMatch(store -> store.heardInTerm() || !store.inherited());
     }
 
@@ -49,8 +49,8 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
      */
     public static DrOutlook of(
             Collection<Store> stores, Collection<Rule> rules, DrPlaces places, long now) {
-        Place primary = place(stores, places, places.primary(), now);
-        Place dr = place(stores, places, places.dr(), now);
+        Zone primary = zoneStores(stores, places, places.primary(), now);
+        Zone dr = zoneStores(stores, places, places.dr(), now);
         boolean primaryVotes = false;
         boolean drVotes = false;
         int voters = 0;
@@ -74,8 +74,9 @@ public record DrOutlook(boolean bothVote, boolean majority, List<Long> primaryUp
                 primary.up().stream().map(Store::id).sorted(Long::compareUnsigned).toList());
     }
 
-    private static Place place(Collection<Store> stores, DrPlaces places, String value, long now) {
-        Place place = new Place(new ArrayList<>(), new ArrayList<>());
+    private static Zone zoneStores(
+            Collection<Store> stores, DrPlaces places, String value, long now) {
+        Zone place = new Zone(new ArrayList<>(), new ArrayList<>());
         for (Store store : stores) {
             if (!store.removed() && store.info().label(places.label()).equals(value)) {
                 boolean down = store.silentMillis(now) >= places.waitStoreMillis();

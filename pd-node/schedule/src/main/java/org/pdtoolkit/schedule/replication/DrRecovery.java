@@ -19,7 +19,7 @@ public final class DrRecovery {
     private static final int SAMPLE_MIN = 512;
 
     private final long statusId;
-    private final Set<Long> there = new HashSet<>();
+    private final Set<Long> syncedRegions = new HashSet<>();
 
     /** All regions before this key are synced. */
     private Bytes front = Bytes.EMPTY;
@@ -44,9 +44,9 @@ public final class DrRecovery {
     /** Records the replication status from a region heartbeat. */
     public void reported(long regionId, long reportedStatusId, boolean inBothPlaces) {
         if (inBothPlaces && reportedStatusId == statusId) {
-            there.add(regionId);
+            syncedRegions.add(regionId);
         } else {
-            there.remove(regionId);
+            syncedRegions.remove(regionId);
         }
     }
 
@@ -71,7 +71,7 @@ public final class DrRecovery {
         while (counted == 0 || !front.isEmpty()) {
             List<Region> next = regions.scan(new KeySpan(front, Bytes.EMPTY), BATCH);
             int known = 0;
-            while (known < next.size() && isThere(next.get(known), front)) {
+            while (known < next.size() && isSynced(next.get(known), front)) {
                 front = next.get(known).endKey();
                 counted++;
                 known++;
@@ -86,8 +86,8 @@ public final class DrRecovery {
     }
 
     /** A region after a hole does not count as synced, because the hole's state is unknown. */
-    private boolean isThere(Region region, Bytes from) {
-        return region.startKey().compareTo(from) <= 0 && there.contains(region.id());
+    private boolean isSynced(Region region, Bytes from) {
+        return region.startKey().compareTo(from) <= 0 && syncedRegions.contains(region.id());
     }
 
     private void estimate(RegionReads regions, List<Region> rest) {
@@ -98,7 +98,7 @@ public final class DrRecovery {
         int inSample = 0;
         Bytes from = front;
         for (Region region : sample) {
-            inSample += isThere(region, from) ? 1 : 0;
+            inSample += isSynced(region, from) ? 1 : 0;
             from = region.endKey();
         }
         int size = Math.max(sample.size(), inSample + 1);

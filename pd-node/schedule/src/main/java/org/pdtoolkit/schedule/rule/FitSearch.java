@@ -86,7 +86,7 @@ final class FitSearch {
         this.witnesses = witnesses;
         peers = new ArrayList<>(region.peers());
         peers.sort(
-                Comparator.comparingInt((Peer peer) -> illness(region, peer))
+                Comparator.comparingInt((Peer peer) -> healthRank(region, peer))
                         .thenComparing(Peer::id, Long::compareUnsigned));
         stores = new Store[Math.min(peers.size(), PEERS_MAX)];
         for (int i = 0; i < stores.length; i++) {
@@ -99,19 +99,19 @@ final class FitSearch {
         boolean anyLabels = false;
         for (int rule = 0; rule < rules.size(); rule++) {
             anyLabels |= !rules.get(rule).locationLabels().isEmpty();
-            look(rule, region);
+            matchPeers(rule, region);
         }
         located = anyLabels;
     }
 
-    private static int illness(Region region, Peer peer) {
+    private static int healthRank(Region region, Peer peer) {
         if (region.down(peer.id()) != null) {
             return 2;
         }
         return region.isPending(peer.id()) ? 1 : 0;
     }
 
-    private void look(int index, Region region) {
+    private void matchPeers(int index, Region region) {
         Rule rule = rules.get(index);
         for (int i = 0; i < stores.length; i++) {
             Peer peer = peers.get(i);
@@ -142,7 +142,7 @@ final class FitSearch {
 
     RegionFit best() {
         free = (1L << stores.length) - 1;
-        serve(0);
+        assign(0);
         List<RegionFit.RuleFit> fits = new ArrayList<>(rules.size());
         long taken = 0;
         for (int rule = 0; rule < rules.size(); rule++) {
@@ -178,7 +178,7 @@ final class FitSearch {
     }
 
     /** Assigns peers to this rule and all later rules. Returns whether the best fit improved. */
-    private boolean serve(int index) {
+    private boolean assign(int index) {
         if (index == rules.size()) {
             // Without location labels, a complete fit cannot be improved.
             done = done || (!located && complete());
@@ -188,7 +188,7 @@ final class FitSearch {
         int size = Long.bitCount(candidates);
         int count = Math.min(size, rules.get(index).count());
         if (tooMany(size, count)) {
-            return consider(index, oneByOne(index, candidates, count));
+            return consider(index, pickGreedily(index, candidates, count));
         }
         boolean better = false;
         long subset = (1L << count) - 1;
@@ -212,7 +212,7 @@ final class FitSearch {
 
     private boolean consider(int index, long picked) {
         done = done || ++tries > TRIES_MAX || steps > STEPS_MAX;
-        Choice choice = weigh(index, picked);
+        Choice choice = score(index, picked);
         int order = best[index] == null ? 1 : choice.compareTo(best[index]);
         if (order < 0) {
             return false;
@@ -224,7 +224,7 @@ final class FitSearch {
             }
         }
         free &= ~picked;
-        boolean better = serve(index + 1);
+        boolean better = assign(index + 1);
         free |= picked;
         if (better) {
             best[index] = choice;
@@ -232,7 +232,7 @@ final class FitSearch {
         return better || order > 0;
     }
 
-    private Choice weigh(int index, long picked) {
+    private Choice score(int index, long picked) {
         double isolation = 0;
         int onStores = 0;
         boolean places = !rules.get(index).locationLabels().isEmpty();
@@ -276,7 +276,7 @@ final class FitSearch {
      * Picks peers greedily: those with the right role first, each as isolated as possible from the
      * earlier picks.
      */
-    private long oneByOne(int index, long candidates, int count) {
+    private long pickGreedily(int index, long candidates, int count) {
         long picked = 0;
         while (Long.bitCount(picked) < count) {
             int next = -1;

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 record RankedRule(Rule rule, RuleGroup group, long serial) implements Comparable<RankedRule> {
     /** Returns a search key that sorts before every rule of the same group. */
     RankedRule groupStart() {
-        Rule first = Rule.of(group.id(), "", Rule.Role.VOTER, 1).ordered(Long.MIN_VALUE, false);
+        Rule first = Rule.of(group.id(), "", Rule.Role.VOTER, 1).withOrder(Long.MIN_VALUE, false);
         return new RankedRule(first, group, 0);
     }
 

@@ -36,7 +36,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
             return peers.size() == rule.count() && otherRole.isEmpty();
         }
 
-        public boolean servedOn(long storeId) {
+        public boolean hasPeerOn(long storeId) {
             for (Peer peer : peers) {
                 if (peer.storeId() == storeId) {
                     return true;
@@ -94,7 +94,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
      */
     public RuleFit on(long storeId) {
         for (RuleFit fit : rules) {
-            if (fit.servedOn(storeId)) {
+            if (fit.hasPeerOn(storeId)) {
                 return fit;
             }
         }
@@ -105,7 +105,7 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
      * Returns whether {@code to} can replace the peer on {@code fromStore}, by receiving the peer
      * or by swapping roles with its own peer, without reducing isolation.
      */
-    public boolean replace(long fromStore, Store to) {
+    public boolean canReplace(long fromStore, Store to) {
         RuleFit source = on(fromStore);
         if (to == null || source == null) {
             return false;

@@ -95,7 +95,7 @@ public record Rule(
                 0);
     }
 
-    public Rule over(KeySpan keys) {
+    public Rule withSpan(KeySpan keys) {
         return new Rule(
                 groupId,
                 id,
@@ -112,7 +112,7 @@ public record Rule(
                 createdSeconds);
     }
 
-    public Rule ordered(long newIndex, boolean newOverride) {
+    public Rule withOrder(long newIndex, boolean newOverride) {
         return new Rule(
                 groupId,
                 id,
@@ -129,7 +129,7 @@ public record Rule(
                 createdSeconds);
     }
 
-    public Rule on(LabelConstraint... stores) {
+    public Rule withConstraints(LabelConstraint... stores) {
         return new Rule(
                 groupId,
                 id,
@@ -164,7 +164,7 @@ public record Rule(
                 createdSeconds);
     }
 
-    public Rule ofWitnesses() {
+    public Rule asWitness() {
         return new Rule(
                 groupId,
                 id,

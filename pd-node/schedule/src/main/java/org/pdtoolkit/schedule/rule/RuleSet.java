@@ -388,7 +388,7 @@ public final class RuleSet {
      * Returns this set with the default rule updated to the new replication settings. The rule is
      * left unchanged if it was edited and no longer matches the old settings.
      */
-    public RuleSet following(Settings old, Settings settings) {
+    public RuleSet withReplicationSettings(Settings old, Settings settings) {
         Rule before = standardRule(old);
         Rule after = standardRule(settings);
         Rule rule = get(STANDARD_RULE.groupId(), STANDARD_RULE.id());

@@ -19,8 +19,8 @@ import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.scheduler.HotPlans.Pending;
-import org.pdtoolkit.schedule.scheduler.HotSearch.Found;
+import org.pdtoolkit.schedule.scheduler.HotPendingInfluence.Pending;
+import org.pdtoolkit.schedule.scheduler.HotSearch.Solution;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -30,7 +30,7 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Each round picks one {@link HotKind} and applies the best move that {@link HotSearch} finds,
  * as ranked by {@link HotRank}. Three rules keep regions from moving back and forth: a store must
  * stay hot or cold for minutes ({@link HotHistory}), pending moves count on both stores ({@link
- * HotPlans}), and nearly balanced stores are left unchanged.
+ * HotPendingInfluence}), and nearly balanced stores are left unchanged.
  */
 final class BalanceHotRegion implements Scheduler {
     private static final long INTERVAL_MILLIS = 1_000;
@@ -43,7 +43,7 @@ final class BalanceHotRegion implements Scheduler {
 
     private final Cluster cluster;
     private final Operators operators;
-    private final HotPlans plans;
+    private final HotPendingInfluence plans;
     private HotConfig config;
     private HotHistory history;
 
@@ -53,7 +53,7 @@ final class BalanceHotRegion implements Scheduler {
      */
     private final Set<HotKind> movesBack = EnumSet.noneOf(HotKind.class);
 
-    private final Map<HotKind, Attempt> inVain = new EnumMap<>(HotKind.class);
+    private final Map<HotKind, Attempt> failedSearches = new EnumMap<>(HotKind.class);
 
     /**
      * Cache of the store loads at {@link #comparedAt}, because an empty round is retried
@@ -70,20 +70,20 @@ final class BalanceHotRegion implements Scheduler {
     BalanceHotRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
-        plans = new HotPlans(cluster.hot());
+        plans = new HotPendingInfluence(cluster.hot());
         history = new HotHistory(0, 0);
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> plain) {
+    public void applyConfig(Map<String, Object> plain) {
         config = HotConfig.stored(plain);
         history =
                 history.with(
                         config.millis(HotSetting.HISTORY_SAMPLE_DURATION),
                         config.millis(HotSetting.HISTORY_SAMPLE_INTERVAL));
-        cluster.hot().keep(config.count(HotSetting.MAX_PEER_NUMBER));
-        inVain.clear();
+        cluster.hot().setCapacity(config.count(HotSetting.MAX_PEER_NUMBER));
+        failedSearches.clear();
         compared.clear();
     }
 
@@ -93,15 +93,15 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        return round(KINDS[cluster.chance().nextInt(KINDS.length)], trail);
+    public List<Operator> schedule(Trail trail) {
+        return schedule(KINDS[cluster.random().nextInt(KINDS.length)], trail);
     }
 
-    List<Operator> round(HotKind kind, Trail trail) {
+    List<Operator> schedule(HotKind kind, Trail trail) {
         long now = cluster.now();
-        queries = Feature.QUERY_STATISTICS.in(cluster.settings());
-        cpu = Feature.READ_CPU_STATISTICS.in(cluster.settings());
-        plans.forgetOld(now);
+        queries = Feature.QUERY_STATISTICS.supported(cluster.settings());
+        cpu = Feature.READ_CPU_STATISTICS.supported(cluster.settings());
+        plans.removeExpired(now);
         if (now != comparedAt) {
             comparedAt = now;
             compared.clear();
@@ -110,8 +110,8 @@ final class BalanceHotRegion implements Scheduler {
         if (config.forbids(kind.traffic())) {
             return List.of();
         }
-        Telling skips = new Telling(trail, name());
-        Found found =
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        Solution found =
                 kind.traffic() == Traffic.READ
                         ? better(
                                 search(HotKind.READ_LEADER, skips),
@@ -127,7 +127,7 @@ final class BalanceHotRegion implements Scheduler {
     /**
      * Returns the better of a leader move and a peer move. A read round always searches for both.
      */
-    private Found better(Found leader, Found peer) {
+    private Solution better(Solution leader, Solution peer) {
         if (leader == null || peer == null) {
             return leader == null ? peer : leader;
         }
@@ -138,29 +138,29 @@ final class BalanceHotRegion implements Scheduler {
      * Returns the best move, or null if none helps or nothing has changed since the last failed
      * search.
      */
-    private Found search(HotKind kind, Telling skips) {
+    private Solution search(HotKind kind, SkipRecorder skips) {
         Attempt attempt = new Attempt(cluster.now(), movesBack.contains(kind));
-        if (attempt.equals(inVain.get(kind))) {
+        if (attempt.equals(failedSearches.get(kind))) {
             return null;
         }
         List<HotStore> stores = stores(kind);
         HotRank rank = HotRank.of(kind, config, dimensions(kind), stores);
-        Found found =
+        Solution found =
                 new HotSearch(cluster, operators, config, rank, history, stores, skips)
                         .best(attempt.movedBack());
         // A move plus a revert move costs more, so search for pairs only if no good single move
         // exists.
         boolean good =
                 found != null && found.move().verdict().rank() != 2 && found.move().back() == null;
-        if (good || !config.rankedAnew()) {
+        if (good || !config.usesRankV2()) {
             movesBack.remove(kind);
         } else {
             movesBack.add(kind);
         }
         if (found == null) {
-            inVain.put(kind, attempt);
+            failedSearches.put(kind, attempt);
         } else {
-            inVain.remove(kind);
+            failedSearches.remove(kind);
         }
         return found;
     }
@@ -170,10 +170,10 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     private List<HotStore> stores(HotKind kind) {
-        return compared.computeIfAbsent(kind, this::compare);
+        return compared.computeIfAbsent(kind, this::computeStoreLoads);
     }
 
-    private List<HotStore> compare(HotKind kind) {
+    private List<HotStore> computeStoreLoads(HotKind kind) {
         List<StoreLoad> loads =
                 kind.loads(cluster.hot()).stream()
                         .filter(
@@ -183,8 +183,8 @@ final class BalanceHotRegion implements Scheduler {
                         .toList();
         Map<Long, Pending> changes =
                 plans.changes(config.number(HotSetting.PENDING_WEIGHT), cluster.now());
-        HotStores.Question question =
-                new HotStores.Question(
+        HotStores.Parameters question =
+                new HotStores.Parameters(
                         kind,
                         dimensions(kind),
                         this::movable,
@@ -194,10 +194,10 @@ final class BalanceHotRegion implements Scheduler {
 
     private boolean movable(HotPeer peer) {
         long rest = cluster.settings().count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
-        return !plans.include(peer.regionId()) && !peer.resting(cluster.now(), rest);
+        return !plans.contains(peer.regionId()) && !peer.inTransferCooldown(cluster.now(), rest);
     }
 
-    private void plan(Found found) {
+    private void plan(Solution found) {
         compared.clear();
         HotMove move = found.move();
         Operator first = found.operators().get(0);
@@ -220,7 +220,7 @@ final class BalanceHotRegion implements Scheduler {
      * Returns how long the statistics take to reflect a move. Loads summed from region heartbeats
      * lag more than loads from store heartbeats.
      */
-    private long settlingMillis(Found found) {
+    private long settlingMillis(Solution found) {
         boolean sums =
                 found.rank().kind == HotKind.WRITE_LEADER
                         ? found.rank().first != Dimension.QUERY
@@ -230,8 +230,8 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.reached(
+    public boolean limitReached() {
+        return ScheduleLimits.reached(
                 cluster, operators, Kind.HOT_REGION, Setting.HOT_REGION_SCHEDULE_LIMIT);
     }
 
@@ -259,16 +259,16 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         HotConfig wanted = config.with(input);
         Map<String, Object> changed = config();
         changed.putAll(wanted.plain());
         if (!changed.equals(config())) {
-            return new Change(changed, "Config is updated.");
+            return new ConfigUpdate(changed, "Config is updated.");
         }
         for (HotSetting setting : HotSetting.values()) {
             if (input.containsKey(setting.text())) {
-                return new Change(changed, "Config is the same with origin, so do nothing.");
+                return new ConfigUpdate(changed, "Config is the same with origin, so do nothing.");
             }
         }
         throw SchedulerRefused.invalid("Config item is not found.");

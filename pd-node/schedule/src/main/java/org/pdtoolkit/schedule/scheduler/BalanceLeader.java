@@ -14,18 +14,18 @@ final class BalanceLeader implements Scheduler {
 
     private final Cluster cluster;
     private final Operators operators;
-    private final EvenLeaders leaders;
+    private final LeaderBalancer leaders;
     private BatchedRanges settings;
 
     BalanceLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
-        leaders = new EvenLeaders(cluster, operators, name());
-        become(config);
+        leaders = new LeaderBalancer(cluster, operators, name());
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         settings = BatchedRanges.of(config, BATCH_MAX);
     }
 
@@ -35,22 +35,23 @@ final class BalanceLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         return leaders.round(
-                new WholeCluster(cluster, cluster.unreserved(settings.spans())),
+                new ClusterScope(cluster, cluster.unreserved(settings.spans())),
                 settings.batch(),
                 trail);
     }
 
     @Override
-    public Map<Long, Standing> standings() {
-        return Balance.ofLeaders(new WholeCluster(cluster, settings.spans()), cluster, operators)
-                .standings(cluster.stores());
+    public Map<Long, BalanceScore> storeScores() {
+        return BalanceScorer.ofLeaders(
+                        new ClusterScope(cluster, settings.spans()), cluster, operators)
+                .storeScores(cluster.stores());
     }
 
     @Override
-    public boolean limited() {
-        return Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -67,7 +68,7 @@ final class BalanceLeader implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         return BatchedRanges.changed(
                 config(), input, BATCH_MAX, "balanceLeaderSchedulerParam.batch");
     }

@@ -37,7 +37,7 @@ final class BalanceRange implements Scheduler {
     BalanceRange(Cluster cluster, Operators operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
-        become(config);
+        applyConfig(config);
     }
 
     /**
@@ -64,7 +64,7 @@ final class BalanceRange implements Scheduler {
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         List<RangeJob> read = new ArrayList<>();
         if (config.get(JOBS) instanceof List<?> list) {
             for (Object job : list) {
@@ -86,14 +86,14 @@ final class BalanceRange implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         RangeJob job = current();
         cluster.reserve(job == null ? List.of() : job.spans());
         if (job == null) {
             return List.of();
         }
-        EvenRange range =
-                new EvenRange(cluster, operators, job, budget, new Telling(trail, name()));
+        RangeBalancer range =
+                new RangeBalancer(cluster, operators, job, budget, new SkipRecorder(trail, name()));
         if (range.balanced()) {
             replace(job, Status.FINISHED);
             return List.of();
@@ -123,14 +123,15 @@ final class BalanceRange implements Scheduler {
     }
 
     private RangeJob replace(RangeJob job, Status status) {
-        RangeJob next = job.become(status, cluster.unix());
+        RangeJob next = job.withStatus(status, cluster.unix());
         jobs.set(jobs.indexOf(job), next);
         return next;
     }
 
     @Override
-    public boolean limited() {
-        return Limits.reached(cluster, operators, Kind.RANGE, Setting.REGION_SCHEDULE_LIMIT);
+    public boolean limitReached() {
+        return ScheduleLimits.reached(
+                cluster, operators, Kind.RANGE, Setting.REGION_SCHEDULE_LIMIT);
     }
 
     @Override
@@ -144,7 +145,7 @@ final class BalanceRange implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         throw SchedulerRefused.invalid("update config is not supported");
     }
 
@@ -154,7 +155,7 @@ final class BalanceRange implements Scheduler {
      * @param input the request body
      * @param keys alternating start and end keys, URL-escaped
      */
-    Change withJob(Map<String, Object> input, List<String> keys) {
+    ConfigUpdate withJob(Map<String, Object> input, List<String> keys) {
         long id = jobs.isEmpty() ? 1 : jobs.get(jobs.size() - 1).id() + 1;
         RangeJob job = RangeJob.of(id, input, Ranges.ofArguments(keys), cluster.unix());
         if (jobs.stream().anyMatch(old -> !old.ended() && old.alias().equals(job.alias()))) {
@@ -170,11 +171,11 @@ final class BalanceRange implements Scheduler {
             }
             more.remove(oldest.get());
         }
-        return new Change(config(more), null);
+        return new ConfigUpdate(config(more), null);
     }
 
     /** Returns the configuration with the given job cancelled. */
-    Change withoutJob(long id) {
+    ConfigUpdate withoutJob(long id) {
         List<RangeJob> left = new ArrayList<>(jobs);
         for (RangeJob job : jobs) {
             if (job.id() == id && job.ended()) {
@@ -183,8 +184,8 @@ final class BalanceRange implements Scheduler {
                         "The job:" + id + " has been completed and cannot be cancelled.");
             }
             if (job.id() == id) {
-                left.set(jobs.indexOf(job), job.become(Status.CANCELLED, cluster.unix()));
-                return new Change(config(left), null);
+                left.set(jobs.indexOf(job), job.withStatus(Status.CANCELLED, cluster.unix()));
+                return new ConfigUpdate(config(left), null);
             }
         }
         throw new SchedulerRefused(Problem.NOT_LISTED);

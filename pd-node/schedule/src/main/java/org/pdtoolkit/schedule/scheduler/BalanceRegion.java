@@ -12,13 +12,13 @@ import org.pdtoolkit.schedule.operator.Operators;
 final class BalanceRegion extends RangedScheduler {
     private final Cluster cluster;
     private final Operators operators;
-    private final EvenRegions regions;
+    private final RegionBalancer regions;
 
     BalanceRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
         this.operators = operators;
-        regions = new EvenRegions(cluster, operators, name());
+        regions = new RegionBalancer(cluster, operators, name());
     }
 
     @Override
@@ -27,19 +27,20 @@ final class BalanceRegion extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        return regions.round(new WholeCluster(cluster, cluster.unreserved(spans())), trail);
+    public List<Operator> schedule(Trail trail) {
+        return regions.round(new ClusterScope(cluster, cluster.unreserved(spans())), trail);
     }
 
     @Override
-    public Map<Long, Standing> standings() {
-        WholeCluster scope = new WholeCluster(cluster, spans());
-        return new Balance(scope, Balance.Load.REGION_SIZE, operators).standings(cluster.stores());
+    public Map<Long, BalanceScore> storeScores() {
+        ClusterScope scope = new ClusterScope(cluster, spans());
+        return new BalanceScorer(scope, BalanceScorer.Load.REGION_SIZE, operators)
+                .storeScores(cluster.stores());
     }
 
     @Override
-    public boolean limited() {
-        return Limits.regions(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.regions(cluster, operators);
     }
 
     @Override

@@ -41,11 +41,11 @@ final class BalanceWitness implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         settings = BatchedRanges.of(config, BATCH_MAX);
     }
 
@@ -56,8 +56,8 @@ final class BalanceWitness implements Scheduler {
 
     /** Creates at most one operator, so that the next round sees its influence. */
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
         Store source =
                 cluster.stores().all().stream()
                         .filter(store -> !store.removed())
@@ -72,22 +72,22 @@ final class BalanceWitness implements Scheduler {
                         Part.WITNESS,
                         settings.spans(),
                         skips,
-                        regions.free(Priority.MEDIUM),
-                        regions::led,
+                        regions.noOperator(Priority.MEDIUM),
+                        regions::hasLeader,
                         regions::healthy,
                         regions::notHot);
         return region == null ? List.of() : change(region, source, skips);
     }
 
     private long witnesses(Store store) {
-        return cluster.regions().on(store.id()).count(Part.WITNESS) + moving(store);
+        return cluster.regions().on(store.id()).count(Part.WITNESS) + pendingWitnesses(store);
     }
 
-    private long moving(Store store) {
+    private long pendingWitnesses(Store store) {
         return operators.influence(store.id()).witnesses();
     }
 
-    private List<Operator> change(Region region, Store source, Telling skips) {
+    private List<Operator> change(Region region, Store source, SkipRecorder skips) {
         RegionFit fit = Replicas.fit(cluster, region);
         List<Store> full =
                 region.peers().stream()
@@ -99,9 +99,9 @@ final class BalanceWitness implements Scheduler {
                         .toList();
         for (Store target : full) {
             Reason reason = StoreFilter.check(cluster, target, Role.REGION_TARGET, Priority.MEDIUM);
-            if (reason == null && !evens(source, target)) {
+            if (reason == null && !improvesBalance(source, target)) {
                 reason = Reason.STORE_SCORE_DISALLOWED;
-            } else if (reason == null && !fit.replace(source.id(), target)) {
+            } else if (reason == null && !fit.canReplace(source.id(), target)) {
                 reason = Reason.STORE_NOT_MATCH_RULE;
             }
             if (reason != null) {
@@ -122,14 +122,15 @@ final class BalanceWitness implements Scheduler {
         return List.of();
     }
 
-    private boolean evens(Store source, Store target) {
-        long from = witnesses(source) - Math.abs(moving(source)) - TOLERATED;
-        return from > witnesses(target) + Math.abs(moving(target)) + TOLERATED;
+    private boolean improvesBalance(Store source, Store target) {
+        long from = witnesses(source) - Math.abs(pendingWitnesses(source)) - TOLERATED;
+        return from > witnesses(target) + Math.abs(pendingWitnesses(target)) + TOLERATED;
     }
 
     @Override
-    public boolean limited() {
-        return Limits.reached(cluster, operators, Kind.WITNESS, Setting.WITNESS_SCHEDULE_LIMIT);
+    public boolean limitReached() {
+        return ScheduleLimits.reached(
+                cluster, operators, Kind.WITNESS, Setting.WITNESS_SCHEDULE_LIMIT);
     }
 
     @Override
@@ -143,7 +144,7 @@ final class BalanceWitness implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         return BatchedRanges.changed(
                 config(), input, BATCH_MAX, "balanceWitnessSchedulerConfig.batch");
     }

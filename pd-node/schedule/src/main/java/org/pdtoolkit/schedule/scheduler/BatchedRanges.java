@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.scheduler.Scheduler.Change;
+import org.pdtoolkit.schedule.scheduler.Scheduler.ConfigUpdate;
 
 /**
  * The configuration of a scheduler that is restricted to key ranges and has a batch size.
@@ -15,11 +15,12 @@ import org.pdtoolkit.schedule.scheduler.Scheduler.Change;
 record BatchedRanges(List<KeySpan> spans, int batch) {
     private static final String RANGES = "ranges";
     private static final String BATCH = "batch";
-    private static final int STANDARD = 4;
+    private static final int DEFAULT_BATCH = 4;
 
     static BatchedRanges of(Map<String, Object> config, int batchMax) {
         return new BatchedRanges(
-                Ranges.of(config.get(RANGES)), Values.stored(config, BATCH, STANDARD, batchMax));
+                Ranges.of(config.get(RANGES)),
+                ConfigValues.stored(config, BATCH, DEFAULT_BATCH, batchMax));
     }
 
     Map<String, Object> shown() {
@@ -36,13 +37,15 @@ record BatchedRanges(List<KeySpan> spans, int batch) {
      * @param most the maximum batch size
      * @param field the name of the batch field in PD's Go struct, for error messages
      */
-    static Change changed(
+    static ConfigUpdate changed(
             Map<String, Object> config, Map<String, Object> input, int most, String field) {
         Object wanted = input.get(BATCH);
-        if (wanted != null && Values.whole(wanted, Integer.MIN_VALUE, Integer.MAX_VALUE) == null) {
+        if (wanted != null
+                && ConfigValues.integerInRange(wanted, Integer.MIN_VALUE, Integer.MAX_VALUE)
+                        == null) {
             throw SchedulerRefused.wrongType(wanted, field, "int");
         }
-        if (wanted != null && Values.whole(wanted, 1, most) == null) {
+        if (wanted != null && ConfigValues.integerInRange(wanted, 1, most) == null) {
             throw SchedulerRefused.invalid(
                     "invalid batch size which should be an integer between 1 and " + most);
         }
@@ -56,7 +59,7 @@ record BatchedRanges(List<KeySpan> spans, int batch) {
         if (input.containsKey(RANGES)) {
             changed.put(RANGES, Ranges.plain(Ranges.checked(Ranges.of(input.get(RANGES)))));
         }
-        return new Change(
+        return new ConfigUpdate(
                 changed,
                 changed.equals(config)
                         ? "Config is the same with origin, so do nothing."

@@ -26,13 +26,13 @@ final class EvictLeader implements Scheduler {
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
         stores = new PausedStores(cluster, Store::pauseLeaderIn, Store::resumeLeaderIn);
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
-        stores.become(Values.stores(config.get(PausedStores.NAME)));
-        batch = Values.stored(config, "batch", BATCH, BATCH_MAX);
+    public void applyConfig(Map<String, Object> config) {
+        stores.update(ConfigValues.stores(config.get(PausedStores.NAME)));
+        batch = ConfigValues.stored(config, "batch", BATCH, BATCH_MAX);
     }
 
     @Override
@@ -41,19 +41,19 @@ final class EvictLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         return eviction.round(stores.all(), batch, trail);
     }
 
     @Override
-    public boolean limited() {
-        return Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
     public Map<String, Object> config() {
         Map<String, Object> config = new LinkedHashMap<>();
-        config.put(PausedStores.NAME, Values.plain(stores.all()));
+        config.put(PausedStores.NAME, ConfigValues.plain(stores.all()));
         config.put("batch", (long) batch);
         return config;
     }
@@ -64,26 +64,26 @@ final class EvictLeader implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         Map<String, Object> changed = config();
         changed.put(PausedStores.NAME, stores.changed(input));
         Object wanted = input.get("batch");
         if (wanted != null && !(wanted instanceof Number)) {
             throw SchedulerRefused.invalid(
                     "invalid argument for 'batch': expected a number, got "
-                            + Values.goType(wanted));
+                            + ConfigValues.goType(wanted));
         }
-        if (wanted != null && Values.whole(wanted, 1, BATCH_MAX) == null) {
+        if (wanted != null && ConfigValues.integerInRange(wanted, 1, BATCH_MAX) == null) {
             throw SchedulerRefused.invalid(BATCH_REFUSED);
         }
         if (wanted != null) {
             changed.put("batch", ((Number) wanted).longValue());
         }
-        return new Change(changed, PausedStores.APPLIED);
+        return new ConfigUpdate(changed, PausedStores.APPLIED);
     }
 
     @Override
-    public Map<String, Object> without(long storeId) {
+    public Map<String, Object> configWithoutStore(long storeId) {
         return stores.without(storeId, config());
     }
 

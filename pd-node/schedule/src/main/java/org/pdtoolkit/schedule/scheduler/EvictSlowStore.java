@@ -19,10 +19,10 @@ import org.pdtoolkit.schedule.store.Store;
  */
 final class EvictSlowStore implements Scheduler {
     /** The maximum slow score, at which a store is evicted. */
-    private static final long WORST = 100;
+    private static final long EVICT_SCORE = 100;
 
     /** The highest slow score of a healthy store. */
-    static final long FINE = 1;
+    static final long HEALTHY_SCORE = 1;
 
     static final long RECOVERY_SECONDS = 1_800;
     private static final long RECOVERY_SECONDS_MAX = Long.MAX_VALUE / 1_000;
@@ -38,14 +38,14 @@ final class EvictSlowStore implements Scheduler {
     private final Cluster cluster;
     private final Operators operators;
     private final LeaderEviction eviction;
-    private final SlowNetworks networks;
+    private final SlowNetworkDetector networks;
     private final EvictionState state = new EvictionState(this::mark);
 
     /** The id of the evicted store, or 0 if there is none. */
     private long evicted;
 
     /** The time since which the evicted store has been continuously healthy. */
-    private long fineSince = NEVER;
+    private long healthySince = NEVER;
 
     private long recoverySeconds;
     private boolean watchNetworks;
@@ -55,23 +55,23 @@ final class EvictSlowStore implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        networks = new SlowNetworks(cluster);
-        become(config);
+        networks = new SlowNetworkDetector(cluster);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         state.restore(
                 () -> {
-                    evicted = Values.firstId(config.get(EVICTED));
+                    evicted = ConfigValues.firstId(config.get(EVICTED));
                     networks.restore(
-                            Values.ids(config.get(NETWORK_PAUSED)),
-                            Values.ids(config.get(NETWORK_EVICTED)));
+                            ConfigValues.ids(config.get(NETWORK_PAUSED)),
+                            ConfigValues.ids(config.get(NETWORK_EVICTED)));
                 });
-        Long seconds = Values.whole(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
+        Long seconds = ConfigValues.integerInRange(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? RECOVERY_SECONDS : seconds;
         watchNetworks = Boolean.TRUE.equals(config.get(NETWORK));
-        batch = Values.stored(config, BATCH, EvictLeader.BATCH, EvictLeader.BATCH_MAX);
+        batch = ConfigValues.stored(config, BATCH, EvictLeader.BATCH, EvictLeader.BATCH_MAX);
     }
 
     @Override
@@ -80,18 +80,18 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         state.beginRound();
         if (watchNetworks) {
-            networks.look(recoverySeconds * 1_000);
+            networks.update(recoverySeconds * 1_000);
         } else {
-            networks.forgetAll();
+            networks.clear();
         }
         if (evicted == 0) {
             evicted = slowDisk();
         } else if (recovered(cluster.stores().get(evicted))) {
             evicted = 0;
-            fineSince = NEVER;
+            healthySince = NEVER;
         }
         mark();
         TreeMap<Long, List<KeySpan>> stores = new TreeMap<>(Long::compareUnsigned);
@@ -108,19 +108,21 @@ final class EvictSlowStore implements Scheduler {
                 cluster.stores().all().stream()
                         .filter(store -> store.up() && store.slow())
                         .toList();
-        return slow.size() == 1 && slow.get(0).stats().slowScore() >= WORST ? slow.get(0).id() : 0;
+        return slow.size() == 1 && slow.get(0).stats().slowScore() >= EVICT_SCORE
+                ? slow.get(0).id()
+                : 0;
     }
 
     private boolean recovered(Store store) {
         if (store == null || store.removed()) {
             return true;
         }
-        if (!EvictionState.reported(store) || store.stats().slowScore() > FINE) {
-            fineSince = NEVER;
+        if (!EvictionState.reported(store) || store.stats().slowScore() > HEALTHY_SCORE) {
+            healthySince = NEVER;
             return false;
         }
-        fineSince = fineSince == NEVER ? cluster.now() : fineSince;
-        return cluster.now() - fineSince >= recoverySeconds * 1_000;
+        healthySince = healthySince == NEVER ? cluster.now() : healthySince;
+        return cluster.now() - healthySince >= recoverySeconds * 1_000;
     }
 
     private TreeSet<Long> evictedStores() {
@@ -154,8 +156,8 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return evicted != 0 && Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -177,18 +179,18 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         Object recovery = input.getOrDefault(RECOVERY, recoverySeconds);
         Object wantedBatch = input.getOrDefault(BATCH, (long) batch);
         Object network = input.getOrDefault(NETWORK, watchNetworks);
-        Long seconds = Values.whole(recovery, 0, RECOVERY_SECONDS_MAX);
+        Long seconds = ConfigValues.integerInRange(recovery, 0, RECOVERY_SECONDS_MAX);
         if (seconds == null) {
             throw invalid(RECOVERY);
         }
         if (!(wantedBatch instanceof Number)) {
             throw invalid(BATCH);
         }
-        Long size = Values.whole(wantedBatch, 1, EvictLeader.BATCH_MAX);
+        Long size = ConfigValues.integerInRange(wantedBatch, 1, EvictLeader.BATCH_MAX);
         if (size == null) {
             throw SchedulerRefused.invalid(EvictLeader.BATCH_REFUSED);
         }
@@ -199,7 +201,7 @@ final class EvictSlowStore implements Scheduler {
         changed.put(RECOVERY, seconds);
         changed.put(NETWORK, network);
         changed.put(BATCH, size);
-        return new Change(changed, "Config updated.");
+        return new ConfigUpdate(changed, "Config updated.");
     }
 
     static SchedulerRefused invalid(String name) {
@@ -213,7 +215,7 @@ final class EvictSlowStore implements Scheduler {
 
     @Override
     public void stop() {
-        networks.forgetAll();
+        networks.clear();
         evicted = 0;
         mark();
     }

@@ -44,17 +44,17 @@ final class EvictSlowTrend implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         state.restore(
                 () -> {
-                    evicted = Values.firstId(config.get(EVICTED));
+                    evicted = ConfigValues.firstId(config.get(EVICTED));
                     seenAt = cluster.now();
                 });
-        Long seconds = Values.whole(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
+        Long seconds = ConfigValues.integerInRange(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? EvictSlowStore.RECOVERY_SECONDS : seconds;
     }
 
@@ -64,7 +64,7 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         state.beginRound();
         if (evicted == 0) {
             poll();
@@ -84,7 +84,7 @@ final class EvictSlowTrend implements Scheduler {
         } else if (keepsUp(cluster.stores().get(suspect))) {
             suspect = 0;
         }
-        if (suspect != 0 && othersHeard() >= half()) {
+        if (suspect != 0 && updatedStoreCount() >= half()) {
             evicted = suspect;
             suspect = 0;
         }
@@ -97,14 +97,17 @@ final class EvictSlowTrend implements Scheduler {
     private long slowest() {
         List<Store> up = up();
         List<Store> slower =
-                up.stream().filter(store -> trend(store).takesLonger() && doesLess(store)).toList();
+                up.stream()
+                        .filter(store -> trend(store).latencyRising() && throughputFalling(store))
+                        .toList();
         int all = cluster.stores().all().size();
         double part =
                 cluster.settings()
                         .ratio(Setting.SLOW_STORE_EVICTING_AFFECTED_STORE_RATIO_THRESHOLD);
         if (all < STORES_MIN
                 || slower.size() != 1
-                || up.stream().filter(EvictSlowTrend::doesLess).count() < (int) (all * part)) {
+                || up.stream().filter(EvictSlowTrend::throughputFalling).count()
+                        < (int) (all * part)) {
             return 0;
         }
         Store slow = slower.get(0);
@@ -116,8 +119,8 @@ final class EvictSlowTrend implements Scheduler {
         return store.stats().trend();
     }
 
-    private static boolean doesLess(Store store) {
-        return trend(store).doesLess();
+    private static boolean throughputFalling(Store store) {
+        return trend(store).throughputFalling();
     }
 
     private List<Store> up() {
@@ -132,7 +135,7 @@ final class EvictSlowTrend implements Scheduler {
      * Counts the stores that have sent a heartbeat since the detection, plus the candidate and the
      * stores that are not up.
      */
-    private long othersHeard() {
+    private long updatedStoreCount() {
         return cluster.stores().all().stream()
                 .filter(
                         store ->
@@ -163,8 +166,8 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return evicted != 0 && Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -185,14 +188,14 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
-        Long seconds = Values.whole(input.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
+        Long seconds = ConfigValues.integerInRange(input.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         if (seconds == null) {
             throw EvictSlowStore.invalid(RECOVERY);
         }
         Map<String, Object> changed = config();
         changed.put(RECOVERY, seconds);
-        return new Change(changed, "Config updated.");
+        return new ConfigUpdate(changed, "Config updated.");
     }
 
     @Override

@@ -32,13 +32,13 @@ final class EvictStoppingStore implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
-        state.restore(() -> evicted = Values.firstId(config.get(EVICTED)));
-        batch = Values.stored(config, BATCH, EvictLeader.BATCH, BATCH_MAX);
+    public void applyConfig(Map<String, Object> config) {
+        state.restore(() -> evicted = ConfigValues.firstId(config.get(EVICTED)));
+        batch = ConfigValues.stored(config, BATCH, EvictLeader.BATCH, BATCH_MAX);
     }
 
     @Override
@@ -47,7 +47,7 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         state.beginRound();
         if (evicted == 0) {
             List<Store> stopping =
@@ -72,8 +72,8 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return evicted != 0 && Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -91,18 +91,18 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         Object wanted = input.getOrDefault(BATCH, (long) batch);
         if (!(wanted instanceof Number)) {
             throw EvictSlowStore.invalid(BATCH);
         }
-        Long size = Values.whole(wanted, 1, BATCH_MAX);
+        Long size = ConfigValues.integerInRange(wanted, 1, BATCH_MAX);
         if (size == null) {
             throw SchedulerRefused.invalid("batch is invalid, it should be in [1, 10]");
         }
         Map<String, Object> changed = config();
         changed.put(BATCH, size);
-        return new Change(changed, "Config updated.");
+        return new ConfigUpdate(changed, "Config updated.");
     }
 
     @Override

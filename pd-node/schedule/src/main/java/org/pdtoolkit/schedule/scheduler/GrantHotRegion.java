@@ -47,7 +47,7 @@ final class GrantHotRegion implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
-        become(config);
+        applyConfig(config);
     }
 
     /**
@@ -83,8 +83,8 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public void become(Map<String, Object> config) {
-        stores = List.copyOf(Values.ids(config.get(STORES)));
+    public void applyConfig(Map<String, Object> config) {
+        stores = List.copyOf(ConfigValues.ids(config.get(STORES)));
         leaders = config.get(LEADERS) instanceof Number id ? id.longValue() : 0;
     }
 
@@ -94,9 +94,9 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
-        Traffic traffic = cluster.chance().nextBoolean() ? Traffic.READ : Traffic.WRITE;
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        Traffic traffic = cluster.random().nextBoolean() ? Traffic.READ : Traffic.WRITE;
         for (StoreLoad load : cluster.hot().asLeaders(traffic)) {
             for (HotPeer hot : load.peers()) {
                 Region region = cluster.regions().get(hot.regionId());
@@ -113,7 +113,7 @@ final class GrantHotRegion implements Scheduler {
      * Returns the next operator for the region, or null if the region is already in place or cannot
      * move now.
      */
-    private Operator gather(Region region, Telling skips) {
+    private Operator gather(Region region, SkipRecorder skips) {
         if (!regions.movable(region, Priority.HIGH, skips)) {
             return null;
         }
@@ -121,7 +121,7 @@ final class GrantHotRegion implements Scheduler {
             return move(region, List.of(leaders), skips);
         }
         if (region.leader().storeId() != leaders) {
-            return lead(region, skips);
+            return transferLeader(region, skips);
         }
         return outside(region).isEmpty() ? null : move(region, stores, skips);
     }
@@ -130,7 +130,7 @@ final class GrantHotRegion implements Scheduler {
         return region.peers().stream().filter(peer -> !stores.contains(peer.storeId())).toList();
     }
 
-    private Operator lead(Region region, Telling skips) {
+    private Operator transferLeader(Region region, SkipRecorder skips) {
         Store target = cluster.stores().get(leaders);
         Reason reason = StoreFilter.check(cluster, target, Role.LEADER_TARGET, Priority.HIGH);
         try {
@@ -148,10 +148,10 @@ final class GrantHotRegion implements Scheduler {
     /**
      * Moves one peer to one of {@code targets}, preferring a peer outside the configured stores.
      */
-    private Operator move(Region region, List<Long> targets, Telling skips) {
+    private Operator move(Region region, List<Long> targets, SkipRecorder skips) {
         List<Peer> from = outside(region).isEmpty() ? region.peers() : outside(region);
         RegionFit fit = Replicas.fit(cluster, region);
-        for (Peer old : RegionPicker.shuffled(from, cluster.chance())) {
+        for (Peer old : RegionPicker.shuffled(from, cluster.random())) {
             Store source = cluster.stores().get(old.storeId());
             Store target =
                     source == null
@@ -159,7 +159,7 @@ final class GrantHotRegion implements Scheduler {
                             : regions.store(
                                     store ->
                                             targets.contains(store.id())
-                                                    && regions.takes(
+                                                    && regions.canMoveTo(
                                                             region,
                                                             fit,
                                                             source,
@@ -181,8 +181,9 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.regions(cluster, operators) || Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.regions(cluster, operators)
+                || ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -199,9 +200,9 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (input.get(STORES) instanceof String ids && input.get(LEADERS) instanceof String id) {
-            return new Change(config(List.of(id, ids)), null);
+            return new ConfigUpdate(config(List.of(id, ids)), null);
         }
         throw SchedulerRefused.wrongConfig("id");
     }

@@ -30,12 +30,12 @@ final class GrantLeader implements Scheduler {
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
         stores = new PausedStores(cluster, Store::pauseLeaderOut, Store::resumeLeaderOut);
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
-        stores.become(Values.stores(config.get(PausedStores.NAME)));
+    public void applyConfig(Map<String, Object> config) {
+        stores.update(ConfigValues.stores(config.get(PausedStores.NAME)));
     }
 
     @Override
@@ -44,23 +44,24 @@ final class GrantLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
         List<Operator> found = new ArrayList<>();
         stores.all().forEach((id, spans) -> grant(id, spans, skips, found));
         return found;
     }
 
-    private void grant(long storeId, List<KeySpan> spans, Telling skips, List<Operator> found) {
+    private void grant(
+            long storeId, List<KeySpan> spans, SkipRecorder skips, List<Operator> found) {
         Region region =
                 regions.pick(
                         storeId,
                         Part.FOLLOWER,
                         spans,
                         skips,
-                        regions::led,
+                        regions::hasLeader,
                         regions::healthy,
-                        regions.free(Priority.HIGH),
+                        regions.noOperator(Priority.HIGH),
                         this::ledElsewhere);
         if (region == null) {
             return;
@@ -85,14 +86,14 @@ final class GrantLeader implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
     public Map<String, Object> config() {
         Map<String, Object> config = new LinkedHashMap<>();
-        config.put(PausedStores.NAME, Values.plain(stores.all()));
+        config.put(PausedStores.NAME, ConfigValues.plain(stores.all()));
         return config;
     }
 
@@ -102,17 +103,17 @@ final class GrantLeader implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (!(input.get("store_id") instanceof Number)) {
             throw SchedulerRefused.wrongConfig("id");
         }
         Map<String, Object> changed = config();
         changed.put(PausedStores.NAME, stores.changed(input));
-        return new Change(changed, PausedStores.APPLIED);
+        return new ConfigUpdate(changed, PausedStores.APPLIED);
     }
 
     @Override
-    public Map<String, Object> without(long storeId) {
+    public Map<String, Object> configWithoutStore(long storeId) {
         return stores.without(storeId, config());
     }
 

@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.scheduler.HotStore.Candidate;
-import org.pdtoolkit.schedule.scheduler.HotStores.Question;
+import org.pdtoolkit.schedule.scheduler.HotStores.Parameters;
 
 /**
  * The hot peers of one store. Sorting and filtering are lazy, because usually no store is
@@ -17,9 +17,9 @@ import org.pdtoolkit.schedule.scheduler.HotStores.Question;
  */
 final class HotCandidates {
     private static final int TENTH = 10;
-    private static final Loads ENDLESS = Loads.NONE.each(none -> Double.MAX_VALUE);
+    private static final Loads UNBOUNDED = Loads.NONE.each(none -> Double.MAX_VALUE);
 
-    private final Question question;
+    private final Parameters question;
     private final List<HotPeer> peers;
 
     /** Computed on first use, as is {@link #tenth}. */
@@ -27,7 +27,7 @@ final class HotCandidates {
 
     private Loads tenth;
 
-    HotCandidates(Question question, List<HotPeer> peers) {
+    HotCandidates(Parameters question, List<HotPeer> peers) {
         this.question = question;
         this.peers = peers;
     }
@@ -55,7 +55,7 @@ final class HotCandidates {
         return peers.stream().map(peer -> new Candidate(peer, peer.loads())).toList();
     }
 
-    private static List<Candidate> movable(Question question, List<Candidate> hot) {
+    private static List<Candidate> movable(Parameters question, List<Candidate> hot) {
         List<Candidate> hottest = hot;
         if (hot.size() > question.most()) {
             hottest =
@@ -88,7 +88,7 @@ final class HotCandidates {
 
     private static Loads tenth(List<Candidate> hot) {
         return hot.size() < TENTH
-                ? ENDLESS
+                ? UNBOUNDED
                 : new Loads(
                         tenth(hot, Loads::bytes),
                         tenth(hot, Loads::keys),

@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.hot.Traffic;
  * <p>Thread: safe, immutable.
  */
 final class HotConfig {
-    static final HotConfig STANDARD = new HotConfig(standard());
+    static final HotConfig DEFAULT = new HotConfig(defaultValues());
 
     private static final List<String> BYTE_KEY = List.of("byte", "key");
     private static final List<String> QUERY_BYTE = List.of("query", "byte");
@@ -28,10 +28,10 @@ final class HotConfig {
         this.values = values;
     }
 
-    private static Object[] standard() {
+    private static Object[] defaultValues() {
         Object[] values = new Object[HotSetting.values().length];
         for (HotSetting setting : HotSetting.values()) {
-            values[setting.ordinal()] = setting.standard();
+            values[setting.ordinal()] = setting.defaultValue();
         }
         return values;
     }
@@ -44,9 +44,9 @@ final class HotConfig {
      */
     static HotConfig stored(Map<String, Object> plain) {
         if (plain.isEmpty()) {
-            return STANDARD;
+            return DEFAULT;
         }
-        Object[] old = standard();
+        Object[] old = defaultValues();
         old[HotSetting.READ_PRIORITIES.ordinal()] = BYTE_KEY;
         old[HotSetting.WRITE_PEER_PRIORITIES.ordinal()] = BYTE_KEY;
         old[HotSetting.WRITE_LEADER_PRIORITIES.ordinal()] = List.of("key", "byte");
@@ -150,7 +150,7 @@ final class HotConfig {
     }
 
     /** Returns whether {@code rank-formula-version} is v2. */
-    boolean rankedAnew() {
+    boolean usesRankV2() {
         return text(HotSetting.RANK_FORMULA_VERSION).equals("v2");
     }
 
@@ -158,13 +158,13 @@ final class HotConfig {
      * Returns whether both tolerance ratios are positive, so that stores are compared with the
      * average load.
      */
-    boolean tolerant() {
+    boolean comparesWithAverage() {
         return number(HotSetting.SRC_TOLERANCE_RATIO) > 0
                 && number(HotSetting.DST_TOLERANCE_RATIO) > 0;
     }
 
     /** Returns the minimum hot rates. A move must reach at least one of them. */
-    Loads leastRates() {
+    Loads minHotRates() {
         return new Loads(
                 number(HotSetting.MIN_HOT_BYTE_RATE),
                 number(HotSetting.MIN_HOT_KEY_RATE),
@@ -213,7 +213,7 @@ final class HotConfig {
         if (!queries) {
             return withoutQueries(setting);
         }
-        return cpu ? STANDARD.words(setting) : withoutCpu(setting);
+        return cpu ? DEFAULT.words(setting) : withoutCpu(setting);
     }
 
     private static List<String> withoutQueries(HotSetting setting) {
@@ -246,7 +246,7 @@ final class HotConfig {
                         HotSetting.READ_PRIORITIES)) {
             shown.put(setting.text(), priorities(setting, queries, cpu));
         }
-        shown.put(HotSetting.RANK_FORMULA_VERSION.text(), rankedAnew() ? "v2" : "v1");
+        shown.put(HotSetting.RANK_FORMULA_VERSION.text(), usesRankV2() ? "v2" : "v1");
         if (!forbids(Traffic.READ) && !forbids(Traffic.WRITE)) {
             shown.remove(HotSetting.FORBID_RW_TYPE.text());
         }

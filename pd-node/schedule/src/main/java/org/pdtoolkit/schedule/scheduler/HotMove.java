@@ -26,7 +26,7 @@ record HotMove(
      *
      * @param rank higher is better; 0 is useful only with a revert move, and a negative rank is
      *     useless
-     * @param first the score in the first-priority dimension, see {@link HotZones}
+     * @param first the score in the first-priority dimension, see {@link HotMoveScorer}
      * @param second the score in the second-priority dimension
      */
     record Verdict(int rank, int first, int second) {

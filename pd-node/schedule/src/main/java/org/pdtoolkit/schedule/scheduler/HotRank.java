@@ -26,20 +26,20 @@ abstract class HotRank {
     final Dimension first;
     final Dimension second;
     final Loads leastRates;
-    private final HotOrder order;
+    private final HotStoreComparator order;
 
     HotRank(HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
         this.kind = kind;
         this.config = config;
         first = dimensions.get(0);
         second = dimensions.get(1);
-        leastRates = config.leastRates();
-        order = new HotOrder(kind, config, dimensions, stores);
+        leastRates = config.minHotRates();
+        order = new HotStoreComparator(kind, config, dimensions, stores);
     }
 
     static HotRank of(
             HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
-        return config.rankedAnew()
+        return config.usesRankV2()
                 ? new HotRankV2(kind, config, dimensions, stores)
                 : new HotRankV1(kind, config, dimensions, stores);
     }
@@ -51,7 +51,7 @@ abstract class HotRank {
      *     the net load moves to the source
      * @param secondMoved the same for the second dimension
      */
-    final Verdict judge(HotStore from, HotStore to, double firstMoved, double secondMoved) {
+    final Verdict rate(HotStore from, HotStore to, double firstMoved, double secondMoved) {
         return firstMoved < leastRates.of(first) && secondMoved < leastRates.of(second)
                 ? Verdict.USELESS
                 : verdict(from, to, firstMoved, secondMoved);
@@ -62,7 +62,7 @@ abstract class HotRank {
     /**
      * Returns whether the condition holds in the dimensions that classify a store as hot or cold.
      */
-    abstract boolean decides(Predicate<Dimension> condition);
+    abstract boolean holdsInKeyDimensions(Predicate<Dimension> condition);
 
     /** Returns whether a move of this rank improves only the given dimension. */
     abstract boolean onlyFor(Dimension dimension, int rank);
@@ -81,11 +81,11 @@ abstract class HotRank {
     /**
      * Returns the dimensions that a move of this rank improves, as a label value of PD's metrics.
      */
-    abstract String helps(int rank);
+    abstract String improvedDimensions(int rank);
 
     /** Returns whether the stores are already so balanced that the move should be skipped. */
-    final boolean pointless(HotStore from, int rank) {
-        if (!config.tolerant()) {
+    final boolean alreadyBalanced(HotStore from, int rank) {
+        if (!config.comparesWithAverage()) {
             return false;
         }
         boolean firstEven = from.deviation().of(first) < DEVIATION_FIRST;

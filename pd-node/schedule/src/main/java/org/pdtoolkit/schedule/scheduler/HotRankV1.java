@@ -15,7 +15,7 @@ final class HotRankV1 extends HotRank {
     }
 
     @Override
-    boolean decides(Predicate<Dimension> condition) {
+    boolean holdsInKeyDimensions(Predicate<Dimension> condition) {
         boolean strict = kind != HotKind.WRITE_LEADER && config.on(HotSetting.STRICT_PICKING_STORE);
         return condition.test(first) && (!strict || condition.test(second));
     }
@@ -98,7 +98,7 @@ final class HotRankV1 extends HotRank {
     }
 
     @Override
-    String helps(int rank) {
+    String improvedDimensions(int rank) {
         return switch (rank) {
             case 4 -> "all";
             case 3 -> first.text();

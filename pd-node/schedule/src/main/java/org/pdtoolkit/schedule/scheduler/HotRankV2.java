@@ -5,22 +5,22 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
-/** Ranks a move by its {@link HotZones} scores in both dimensions. */
+/** Ranks a move by its {@link HotMoveScorer} scores in both dimensions. */
 final class HotRankV2 extends HotRank {
     /** Pending load below one byte, key or query counts as zero. */
     private static final double NOTHING = 1;
 
-    private final HotZones firstZones;
-    private final HotZones secondZones;
+    private final HotMoveScorer firstZones;
+    private final HotMoveScorer secondZones;
 
     HotRankV2(HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
         super(kind, config, dimensions, stores);
-        firstZones = HotZones.first(config.number(HotSetting.GREAT_DEC_RATIO));
+        firstZones = HotMoveScorer.first(config.number(HotSetting.GREAT_DEC_RATIO));
         secondZones = firstZones.second();
     }
 
     @Override
-    boolean decides(Predicate<Dimension> condition) {
+    boolean holdsInKeyDimensions(Predicate<Dimension> condition) {
         return condition.test(first) || (kind != HotKind.WRITE_LEADER && condition.test(second));
     }
 
@@ -45,7 +45,7 @@ final class HotRankV2 extends HotRank {
     }
 
     private int score(
-            HotStore from, HotStore to, Dimension dimension, double moved, HotZones zones) {
+            HotStore from, HotStore to, Dimension dimension, double moved, HotMoveScorer zones) {
         double source = (moved >= 0 ? from.least() : from.most()).of(dimension);
         double target = (moved >= 0 ? to.most() : to.least()).of(dimension);
         HotStore higher = source < target ? to : from;
@@ -64,7 +64,7 @@ final class HotRankV2 extends HotRank {
                 down >= least
                         && gapRemains(higher, lower, dimension)
                         && (arrived || !zones.nearlyEven(high, low));
-        return sure ? score : HotZones.NO_DIFFERENCE;
+        return sure ? score : HotMoveScorer.NO_DIFFERENCE;
     }
 
     @Override
@@ -118,11 +118,11 @@ final class HotRankV2 extends HotRank {
             return Integer.compare(score, otherScore);
         }
         int more = compareLoads(dimension, load, otherLoad);
-        return score == HotZones.CLOSER ? more : -more;
+        return score == HotMoveScorer.CLOSER ? more : -more;
     }
 
     @Override
-    String helps(int rank) {
+    String improvedDimensions(int rank) {
         return switch (rank) {
             case 4 -> "all";
             case 3 -> first.text();

@@ -33,14 +33,14 @@ final class HotSearch {
      * The maximum number of moves to evaluate, most promising first. The search blocks all other
      * scheduling work.
      */
-    private static final int LOOKS = 200_000;
+    private static final int EVALUATIONS_MAX = 200_000;
 
     /**
      * @param rank the formula that rated the move
      * @param operators the operator for the peer, followed by the operator for the revert move, if
      *     any
      */
-    record Found(HotRank rank, HotMove move, List<Operator> operators) {
+    record Solution(HotRank rank, HotMove move, List<Operator> operators) {
         boolean split() {
             return operators.get(0).kinds().contains(Kind.SPLIT);
         }
@@ -52,11 +52,11 @@ final class HotSearch {
     private final HotRank rank;
     private final HotHistory history;
     private final List<HotStore> stores;
-    private final Telling skips;
-    private final HotPlaces places;
+    private final SkipRecorder skips;
+    private final HotMoveFilter places;
     private final HotSplits splits;
-    private Found best;
-    private int looks;
+    private Solution best;
+    private int evaluations;
 
     HotSearch(
             Cluster cluster,
@@ -65,7 +65,7 @@ final class HotSearch {
             HotRank rank,
             HotHistory history,
             List<HotStore> stores,
-            Telling skips) {
+            SkipRecorder skips) {
         this.cluster = cluster;
         this.kind = rank.kind;
         this.config = config;
@@ -73,7 +73,7 @@ final class HotSearch {
         this.history = history;
         this.stores = stores;
         this.skips = skips;
-        places = new HotPlaces(cluster, operators, kind, skips);
+        places = new HotMoveFilter(cluster, operators, kind, skips);
         splits = new HotSplits(cluster, kind.traffic());
     }
 
@@ -82,10 +82,10 @@ final class HotSearch {
      *
      * @param movesBack whether to also try pairs of a move and a revert move
      */
-    Found best(boolean movesBack) {
-        List<HotStore> sources = rank.sources(stores).stream().filter(this::gives).toList();
+    Solution best(boolean movesBack) {
+        List<HotStore> sources = rank.sources(stores).stream().filter(this::isSource).toList();
         for (HotStore source : sources) {
-            Found split = splitTooHot(source);
+            Solution split = splitTooHot(source);
             if (split != null) {
                 return split;
             }
@@ -93,27 +93,29 @@ final class HotSearch {
         List<HotStore> targets =
                 sources.isEmpty()
                         ? List.of()
-                        : rank.targets(stores).stream().filter(this::takes).toList();
+                        : rank.targets(stores).stream().filter(this::isTarget).toList();
         for (HotStore from : sources) {
             for (HotStore to : targets) {
-                if (looks++ > LOOKS) {
+                if (evaluations++ > EVALUATIONS_MAX) {
                     return best;
                 }
-                if (from != to && alike(from, to)) {
-                    from.candidates().movable().forEach(peer -> weigh(from, to, peer, movesBack));
+                if (from != to && sameEngine(from, to)) {
+                    from.candidates()
+                            .movable()
+                            .forEach(peer -> evaluatePeer(from, to, peer, movesBack));
                 }
             }
         }
         return best;
     }
 
-    private static boolean alike(HotStore some, HotStore other) {
+    private static boolean sameEngine(HotStore some, HotStore other) {
         return some.store().info().tiflash() == other.store().info().tiflash();
     }
 
     /** Returns whether the store's load is above average, both now and in all history samples. */
-    private boolean gives(HotStore store) {
-        if (store.hotPeers() == 0 || !takesPart(store)) {
+    private boolean isSource(HotStore store) {
+        if (store.hotPeers() == 0 || !isEligible(store)) {
             return false;
         }
         double ratio = ratio(store, HotSetting.SRC_TOLERANCE_RATIO);
@@ -128,8 +130,8 @@ final class HotSearch {
     }
 
     /** Returns whether the store's load is below average, both now and in all history samples. */
-    private boolean takes(HotStore store) {
-        if (!takesPart(store) || !places.open(store.store())) {
+    private boolean isTarget(HotStore store) {
+        if (!isEligible(store) || !places.isTarget(store.store())) {
             return false;
         }
         double ratio = ratio(store, HotSetting.DST_TOLERANCE_RATIO);
@@ -143,7 +145,7 @@ final class HotSearch {
         return cool;
     }
 
-    private boolean takesPart(HotStore store) {
+    private boolean isEligible(HotStore store) {
         return !store.store().info().tiflash()
                 || (kind == HotKind.WRITE_PEER && config.on(HotSetting.ENABLE_FOR_TIFLASH));
     }
@@ -153,24 +155,26 @@ final class HotSearch {
     }
 
     private boolean above(Loads own, Loads average, double ratio) {
-        return rank.decides(dimension -> own.of(dimension) > ratio * average.of(dimension));
+        return rank.holdsInKeyDimensions(
+                dimension -> own.of(dimension) > ratio * average.of(dimension));
     }
 
     private boolean below(Loads own, Loads average, double ratio) {
-        return rank.decides(dimension -> own.of(dimension) * ratio < average.of(dimension));
+        return rank.holdsInKeyDimensions(
+                dimension -> own.of(dimension) * ratio < average.of(dimension));
     }
 
     /**
      * Splits a region whose peer carries a large share of the store's load, because moving that
      * peer would only move the hotspot.
      */
-    private Found splitTooHot(HotStore store) {
+    private Solution splitTooHot(HotStore store) {
         if (!splits.possible()) {
             return null;
         }
         double part = config.number(HotSetting.SPLIT_THRESHOLDS);
         for (Candidate hot : store.candidates().movable()) {
-            if (rank.decides(d -> hot.loads().of(d) > store.current().of(d) * part)) {
+            if (rank.holdsInKeyDimensions(d -> hot.loads().of(d) > store.current().of(d) * part)) {
                 Region region = places.movable(hot.peer());
                 Operator split =
                         region == null
@@ -178,15 +182,15 @@ final class HotSearch {
                                 : splits.byLoad(region, List.of(rank.first, rank.second));
                 if (split != null) {
                     HotMove none = new HotMove(store, store, hot, null, SPLIT, 0, 0);
-                    return new Found(rank, none, List.of(split));
+                    return new Solution(rank, none, List.of(split));
                 }
             }
         }
         return null;
     }
 
-    private void weigh(HotStore from, HotStore to, Candidate peer, boolean movesBack) {
-        if (looks > LOOKS || (kind == HotKind.READ_PEER && peer.peer().leads())) {
+    private void evaluatePeer(HotStore from, HotStore to, Candidate peer, boolean movesBack) {
+        if (evaluations > EVALUATIONS_MAX || (kind == HotKind.READ_PEER && peer.peer().leads())) {
             return;
         }
         Verdict verdict = consider(from, to, peer, null);
@@ -203,23 +207,23 @@ final class HotSearch {
 
     /** Rates the move, and keeps it if it is feasible and the best so far. */
     private Verdict consider(HotStore from, HotStore to, Candidate peer, Candidate back) {
-        looks++;
+        evaluations++;
         double first = moved(rank.first, peer, back);
         double second = moved(rank.second, peer, back);
-        Verdict verdict = rank.judge(from, to, first, second);
+        Verdict verdict = rank.rate(from, to, first, second);
         int enough = best == null ? 1 : best.move().verdict().rank();
         if (verdict.rank() < enough) {
             return verdict;
         }
         HotMove move = new HotMove(from, to, peer, back, verdict, first, second);
         if (rank.usable(move)
-                && !rank.pointless(from, verdict.rank())
+                && !rank.alreadyBalanced(from, verdict.rank())
                 && rank.better(move, best == null ? null : best.move())
                 && places.fits(peer.peer(), to.store())
                 && (back == null || places.fits(back.peer(), from.store()))) {
             List<Operator> operators = operators(move);
             if (!operators.isEmpty()) {
-                best = new Found(rank, move, operators);
+                best = new Solution(rank, move, operators);
             }
         }
         return verdict;
@@ -252,7 +256,7 @@ final class HotSearch {
                 operators.add(
                         operator(regions.get(i), from, to)
                                 .priority(Priority.HIGH)
-                                .info("dimension", rank.helps(move.verdict().rank())));
+                                .info("dimension", rank.improvedDimensions(move.verdict().rank())));
             } catch (OperatorRefused e) {
                 skips.target(regions.get(i).id(), to, Reason.CREATE_OPERATOR_FAILED);
                 return List.of();

@@ -1,11 +1,11 @@
 package org.pdtoolkit.schedule.scheduler;
 
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.COUNT;
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.DURATION;
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.NUMBER;
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.SWITCH;
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.TEXT;
-import static org.pdtoolkit.schedule.scheduler.HotSetting.Form.WORDS;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.COUNT;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.DURATION;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.NUMBER;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.SWITCH;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.TEXT;
+import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.WORDS;
 
 import java.util.Collection;
 import java.util.List;
@@ -56,7 +56,7 @@ enum HotSetting {
     HISTORY_SAMPLE_INTERVAL("history-sample-interval", DURATION, 30_000L);
 
     /** The type of a setting's value. */
-    enum Form {
+    enum ValueType {
         /** A {@code Double}. */
         NUMBER("float64"),
         /** A {@code Long}. */
@@ -72,7 +72,7 @@ enum HotSetting {
 
         private final String goType;
 
-        Form(String goType) {
+        ValueType(String goType) {
             this.goType = goType;
         }
     }
@@ -82,21 +82,21 @@ enum HotSetting {
     private static final long DAY_MILLIS = 86_400_000;
 
     private final String text;
-    private final Form form;
-    private final Object standard;
+    private final ValueType form;
+    private final Object defaultValue;
 
-    HotSetting(String text, Form form, Object standard) {
+    HotSetting(String text, ValueType form, Object standard) {
         this.text = text;
         this.form = form;
-        this.standard = standard;
+        this.defaultValue = standard;
     }
 
     String text() {
         return text;
     }
 
-    Object standard() {
-        return standard;
+    Object defaultValue() {
+        return defaultValue;
     }
 
     /**
@@ -108,7 +108,8 @@ enum HotSetting {
         return switch (form) {
             case NUMBER -> plain instanceof Number number ? number.doubleValue() : wrong(plain);
             case COUNT -> {
-                Long count = Values.whole(plain, Integer.MIN_VALUE, Integer.MAX_VALUE);
+                Long count =
+                        ConfigValues.integerInRange(plain, Integer.MIN_VALUE, Integer.MAX_VALUE);
                 yield count == null ? wrong(plain) : count;
             }
             case SWITCH -> readSwitch(plain);
@@ -181,7 +182,7 @@ enum HotSetting {
             return value;
         }
         double clamped = Math.max(range().min, Math.min(range().max, number.doubleValue()));
-        return form == Form.NUMBER ? (Object) clamped : (Object) (long) clamped;
+        return form == ValueType.NUMBER ? (Object) clamped : (Object) (long) clamped;
     }
 
     /** Throws if a value returned by {@link #read} is outside the setting's range. */

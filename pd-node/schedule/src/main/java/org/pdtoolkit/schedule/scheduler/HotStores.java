@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.StoreLoad;
-import org.pdtoolkit.schedule.scheduler.HotPlans.Pending;
+import org.pdtoolkit.schedule.scheduler.HotPendingInfluence.Pending;
 
 /** Builds {@link HotStore}s from the reported loads and the pending moves. */
 final class HotStores {
@@ -19,7 +19,7 @@ final class HotStores {
      * @param movable tests whether a peer may be moved now
      * @param most the maximum number of peers to consider per store
      */
-    record Question(
+    record Parameters(
             HotKind kind, List<Dimension> dimensions, Predicate<HotPeer> movable, int most) {}
 
     private HotStores() {}
@@ -27,7 +27,8 @@ final class HotStores {
     /**
      * @param changes the pending load changes, keyed by store id
      */
-    static List<HotStore> of(Question question, List<StoreLoad> loads, Map<Long, Pending> changes) {
+    static List<HotStore> of(
+            Parameters question, List<StoreLoad> loads, Map<Long, Pending> changes) {
         List<HotStore> stores = new ArrayList<>();
         // TiFlash and TiKV loads differ, so compare each store only with stores of the same engine.
         for (boolean tiflash : new boolean[] {false, true}) {
@@ -60,7 +61,7 @@ final class HotStores {
     }
 
     private static HotStore store(
-            Question question, StoreLoad load, Pending change, Loads average, Loads deviation) {
+            Parameters question, StoreLoad load, Pending change, Loads average, Loads deviation) {
         Loads current = load.rates();
         Loads future = current.plus(change.of(question.kind().traffic()));
         return new HotStore(

@@ -57,9 +57,9 @@ final class LeaderEviction {
      * @param batch the maximum number of leaders to evict per store
      */
     List<Operator> round(Map<Long, List<KeySpan>> stores, int batch, Trail trail) {
-        Round round = new Round(new Telling(trail, name));
+        Round round = new Round(new SkipRecorder(trail, name));
         // The queue may admit only some of the operators, so shuffle the stores for fairness.
-        List<Long> order = RegionPicker.shuffled(stores.keySet(), cluster.chance());
+        List<Long> order = RegionPicker.shuffled(stores.keySet(), cluster.random());
         for (int i = 0; i < batch && round.found.size() <= batch; i++) {
             int before = round.found.size();
             order.forEach(store -> round.evict(store, stores.get(store)));
@@ -71,18 +71,18 @@ final class LeaderEviction {
     }
 
     private final class Round {
-        private final Telling skips;
-        private final Balance balance;
+        private final SkipRecorder skips;
+        private final BalanceScorer balance;
         private final Set<Long> used = new HashSet<>();
         private final List<Operator> found = new ArrayList<>();
 
         /** The eligible target stores of the most recently checked region, best first. */
         private List<Store> targets = List.of();
 
-        Round(Telling skips) {
+        Round(SkipRecorder skips) {
             this.skips = skips;
-            WholeCluster scope = new WholeCluster(cluster, Ranges.ALL);
-            balance = Balance.ofLeaders(scope, cluster, operators);
+            ClusterScope scope = new ClusterScope(cluster, Ranges.ALL);
+            balance = BalanceScorer.ofLeaders(scope, cluster, operators);
         }
 
         /**
@@ -98,35 +98,35 @@ final class LeaderEviction {
                 return;
             }
             for (Store target : targets) {
-                if (transferred(region, target)) {
+                if (tryTransfer(region, target)) {
                     return;
                 }
             }
         }
 
-        private Region pick(long storeId, List<KeySpan> spans, RegionPicker.Test health) {
+        private Region pick(long storeId, List<KeySpan> spans, RegionPicker.RegionFilter health) {
             return regions.pick(
                     storeId,
                     Part.LEADER,
                     spans,
                     skips,
                     region -> used.contains(region.id()) ? Reason.REGION_HAS_OPERATOR : null,
-                    regions.free(priority),
+                    regions.noOperator(priority),
                     health,
-                    this::targeted);
+                    this::findTargets);
         }
 
         /**
          * Sets {@link #targets} for the region, sorted by ascending leader score. Returns a reason
          * if there is no target.
          */
-        private Reason targeted(Region region) {
+        private Reason findTargets(Region region) {
             targets = new ArrayList<>();
             for (Peer peer : region.peers()) {
                 if (peer.id() == region.leader().id() || peer.isLearner() || peer.witness()) {
                     continue;
                 }
-                Reason reason = reasonAgainst(region, peer);
+                Reason reason = rejectReason(region, peer);
                 if (reason == null) {
                     targets.add(cluster.stores().get(peer.storeId()));
                 } else {
@@ -137,7 +137,7 @@ final class LeaderEviction {
             return targets.isEmpty() ? Reason.REGION_NO_TARGET_STORE : null;
         }
 
-        private Reason reasonAgainst(Region region, Peer peer) {
+        private Reason rejectReason(Region region, Peer peer) {
             if (region.isPending(peer.id()) || region.down(peer.id()) != null) {
                 return Reason.REGION_UNHEALTHY;
             }
@@ -147,7 +147,7 @@ final class LeaderEviction {
                     : StoreFilter.check(cluster, store, Role.LEADER_TARGET, priority);
         }
 
-        private boolean transferred(Region region, Store target) {
+        private boolean tryTransfer(Region region, Store target) {
             List<Long> any =
                     targets.stream()
                             .filter(

@@ -47,7 +47,7 @@ final class PausedStores {
         TreeMap<Long, List<KeySpan>> changed = new TreeMap<>(stores);
         Object ranges = input.get("ranges");
         if (input.get("store_id") == null && ranges == null) {
-            return Values.plain(changed);
+            return ConfigValues.plain(changed);
         }
         Long id = Ids.of(input.get("store_id"));
         if (id == null) {
@@ -66,20 +66,20 @@ final class PausedStores {
             throw SchedulerRefused.invalid(
                     "invalid argument for 'ranges': expected pairs of start and end keys");
         }
-        return Values.plain(changed);
+        return ConfigValues.plain(changed);
     }
 
-    /** See {@link Scheduler#without}. */
+    /** See {@link Scheduler#configWithoutStore}. */
     Map<String, Object> without(long storeId, Map<String, Object> config) {
         TreeMap<Long, List<KeySpan>> rest = new TreeMap<>(stores);
         if (rest.remove(storeId) == null) {
             throw new SchedulerRefused(Problem.NOT_LISTED);
         }
-        config.put(NAME, Values.plain(rest));
+        config.put(NAME, ConfigValues.plain(rest));
         return rest.isEmpty() ? Map.of() : config;
     }
 
-    void become(TreeMap<Long, List<KeySpan>> changed) {
+    void update(TreeMap<Long, List<KeySpan>> changed) {
         changed.keySet().stream().filter(id -> !stores.containsKey(id)).forEach(this::pause);
         stores.keySet().stream().filter(id -> !changed.containsKey(id)).forEach(this::resume);
         stores = changed;

@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Neighbours;
+import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
@@ -38,9 +38,9 @@ final class RandomMerge extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
-        Store source = regions.store(each -> gives(each, skips));
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        Store source = regions.store(each -> isSource(each, skips));
         if (source == null) {
             return List.of();
         }
@@ -51,13 +51,13 @@ final class RandomMerge extends RangedScheduler {
                         Part.LEADER,
                         spans(),
                         skips,
-                        regions.free(Priority.LOW),
+                        regions.noOperator(Priority.LOW),
                         this::mergeable);
         Region target = region == null ? null : neighbour(region);
         if (target == null) {
             return List.of();
         }
-        Reason reason = against(region, target);
+        Reason reason = rejectReason(region, target);
         if (reason != null) {
             skips.region(target.id(), store, reason);
             return List.of();
@@ -72,7 +72,7 @@ final class RandomMerge extends RangedScheduler {
         }
     }
 
-    private boolean gives(Store store, Telling skips) {
+    private boolean isSource(Store store, SkipRecorder skips) {
         Reason reason = StoreFilter.check(cluster, store, Role.REGION_SOURCE, Priority.LOW);
         if (reason != null) {
             skips.source(store.id(), reason);
@@ -87,15 +87,15 @@ final class RandomMerge extends RangedScheduler {
             return next;
         }
         Region previous = cluster.regions().previous(region);
-        boolean back = next == null || (previous != null && cluster.chance().nextBoolean());
+        boolean back = next == null || (previous != null && cluster.random().nextBoolean());
         return back ? previous : next;
     }
 
-    private Reason against(Region region, Region target) {
-        if (!Neighbours.mayMerge(cluster, region, target)) {
+    private Reason rejectReason(Region region, Region target) {
+        if (!MergeEligibility.mayMerge(cluster, region, target)) {
             return Reason.REGION_BORDER;
         }
-        Reason reason = regions.free(Priority.LOW).apply(target);
+        Reason reason = regions.noOperator(Priority.LOW).apply(target);
         return reason == null ? mergeable(target) : reason;
     }
 
@@ -106,7 +106,7 @@ final class RandomMerge extends RangedScheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.reached(cluster, operators, Kind.MERGE, Setting.MERGE_SCHEDULE_LIMIT);
+    public boolean limitReached() {
+        return ScheduleLimits.reached(cluster, operators, Kind.MERGE, Setting.MERGE_SCHEDULE_LIMIT);
     }
 }

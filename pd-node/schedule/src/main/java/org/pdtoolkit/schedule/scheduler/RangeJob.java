@@ -90,7 +90,7 @@ record RangeJob(
                 engine,
                 timeout(input.getOrDefault("timeout", TIMEOUT)),
                 spans,
-                Values.name("alias", text(input, "alias")),
+                ConfigValues.name("alias", text(input, "alias")),
                 now,
                 0,
                 0,
@@ -125,7 +125,7 @@ record RangeJob(
     }
 
     /** Returns a copy of this job that enters the given status at {@code now}. */
-    RangeJob become(Status next, long now) {
+    RangeJob withStatus(Status next, long now) {
         long start = started == 0 ? now : started;
         long end = next == Status.RUNNING ? 0 : now;
         return new RangeJob(

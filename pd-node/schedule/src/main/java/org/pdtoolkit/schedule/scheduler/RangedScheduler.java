@@ -18,7 +18,7 @@ abstract class RangedScheduler implements Scheduler {
     }
 
     @Override
-    public final void become(Map<String, Object> config) {
+    public final void applyConfig(Map<String, Object> config) {
         spans = Ranges.of(config.get("ranges"));
     }
 

@@ -28,7 +28,7 @@ final class RegionPicker {
 
     /** Returns the reason to skip a region, or null if the region passes. */
     @FunctionalInterface
-    interface Test extends Function<Region, Reason> {}
+    interface RegionFilter extends Function<Region, Reason> {}
 
     private final Cluster cluster;
     private final Operators operators;
@@ -43,9 +43,14 @@ final class RegionPicker {
      *
      * @param storeId the store on which the region must have a peer in role {@code part}
      */
-    Region pick(long storeId, Part part, List<KeySpan> spans, Telling skips, Test... tests) {
+    Region pick(
+            long storeId,
+            Part part,
+            List<KeySpan> spans,
+            SkipRecorder skips,
+            RegionFilter... tests) {
         for (int tries = 0; tries < TRIES; tries++) {
-            Region region = cluster.regions().on(storeId).random(part, spans, cluster.chance());
+            Region region = cluster.regions().on(storeId).random(part, spans, cluster.random());
             if (region == null) {
                 return null;
             }
@@ -59,8 +64,8 @@ final class RegionPicker {
     }
 
     /** Returns whether the state of a hot region allows it to be moved now. */
-    boolean movable(Region region, Priority priority, Telling skips) {
-        Reason reason = firstReason(region, this::led, this::healthy, free(priority));
+    boolean movable(Region region, Priority priority, SkipRecorder skips) {
+        Reason reason = firstReason(region, this::hasLeader, this::healthy, noOperator(priority));
         if (reason != null) {
             skips.region(region.id(), 0, reason);
         }
@@ -70,22 +75,22 @@ final class RegionPicker {
     /** Returns a random store that passes the test, or null if none does. */
     Store store(Predicate<Store> test) {
         List<Store> passing = cluster.stores().all().stream().filter(test).toList();
-        return passing.isEmpty() ? null : passing.get(cluster.chance().nextInt(passing.size()));
+        return passing.isEmpty() ? null : passing.get(cluster.random().nextInt(passing.size()));
     }
 
     /** Returns whether the region's peer on {@code source} may move to {@code target}. */
-    boolean takes(
+    boolean canMoveTo(
             Region region,
             RegionFit fit,
             Store source,
             Store target,
             Priority priority,
-            Telling skips) {
+            SkipRecorder skips) {
         Reason reason = StoreFilter.check(cluster, target, Role.REGION_TARGET, priority);
         reason = reason == null ? StoreFilter.specialTarget(target) : reason;
         if (reason == null && region.peerOn(target.id()) != null) {
             reason = Reason.STORE_ALREADY_HAS_PEER;
-        } else if (reason == null && !fit.replace(source.id(), target)) {
+        } else if (reason == null && !fit.canReplace(source.id(), target)) {
             reason = Reason.STORE_NOT_MATCH_RULE;
         }
         if (reason != null) {
@@ -103,8 +108,8 @@ final class RegionPicker {
         return shuffled;
     }
 
-    private static Reason firstReason(Region region, Test... tests) {
-        for (Test test : tests) {
+    private static Reason firstReason(Region region, RegionFilter... tests) {
+        for (RegionFilter test : tests) {
             Reason reason = test.apply(region);
             if (reason != null) {
                 return reason;
@@ -122,7 +127,7 @@ final class RegionPicker {
         return region.downPeers().isEmpty() ? null : Reason.REGION_UNHEALTHY;
     }
 
-    Reason led(Region region) {
+    Reason hasLeader(Region region) {
         return region.leader() == null ? Reason.REGION_NO_LEADER : null;
     }
 
@@ -130,8 +135,8 @@ final class RegionPicker {
         return cluster.hot().hot(region.id()) ? Reason.REGION_HOT : null;
     }
 
-    Reason unbound(Region region) {
-        return cluster.affinity().binds(region) ? Reason.REGION_AFFINITY : null;
+    Reason noAffinity(Region region) {
+        return cluster.affinity().excludesFromBalancing(region) ? Reason.REGION_AFFINITY : null;
     }
 
     Reason replicated(Region region) {
@@ -146,7 +151,7 @@ final class RegionPicker {
     /**
      * Returns a filter that rejects regions with a running operator of {@code priority} or higher.
      */
-    Test free(Priority priority) {
+    RegionFilter noOperator(Priority priority) {
         return region -> {
             Operator running = operators.get(region.id());
             return running != null && running.priority().compareTo(priority) >= 0

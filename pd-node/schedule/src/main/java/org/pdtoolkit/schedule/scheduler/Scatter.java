@@ -69,7 +69,7 @@ public final class Scatter {
     }
 
     /** Records a scatter request for an unknown region. */
-    void unknown() {
+    void recordUnknownRegion() {
         listener.ended(End.UNKNOWN);
     }
 
@@ -90,8 +90,8 @@ public final class Scatter {
                             + " characters, expected at most "
                             + GROUP_NAME_MAX);
         }
-        forgetOldGroups();
-        if (placed(region, group, DESCRIPTION)) {
+        expireGroups();
+        if (needsNoScatter(region, group, DESCRIPTION)) {
             return null;
         }
         if (cluster.hot().hot(region.id())) {
@@ -125,8 +125,9 @@ public final class Scatter {
      *
      * @param counts the group's current peer and leader counts per store
      */
-    Operator even(Region region, String group, ScatterGroup counts, String description) {
-        if (placed(region, group, description)) {
+    Operator scatterIfImproved(
+            Region region, String group, ScatterGroup counts, String description) {
+        if (needsNoScatter(region, group, description)) {
             return null;
         }
         Plan plan = new Plan(region, counts, true);
@@ -135,7 +136,7 @@ public final class Scatter {
         return operator == null ? null : operator.info(GROUP, group).priority(Priority.HIGH);
     }
 
-    private void forgetOldGroups() {
+    private void expireGroups() {
         Iterator<ScatterGroup> oldest = groups.values().iterator();
         while (oldest.hasNext()
                 && (cluster.now() - oldest.next().usedAt() > GROUP_MILLIS
@@ -144,7 +145,7 @@ public final class Scatter {
         }
     }
 
-    private boolean placed(Region region, String group, String description) {
+    private boolean needsNoScatter(Region region, String group, String description) {
         if (!Replicas.fullyReplicated(cluster, region)) {
             toCheck.accept(region.id());
             listener.ended(End.NOT_REPLICATED);
@@ -170,7 +171,7 @@ public final class Scatter {
             throw refused(region, "has no leader");
         }
         // A region in an affinity group stays in place, so a retry would not help.
-        boolean bound = cluster.affinity().binds(region);
+        boolean bound = cluster.affinity().excludesFromBalancing(region);
         if (bound) {
             listener.ended(End.BOUND);
         }
@@ -201,7 +202,7 @@ public final class Scatter {
 
         void choose() {
             Store led = cluster.stores().get(region.leader().storeId());
-            boolean leaderStays = onlyIfEvener && !givesLeaders(led);
+            boolean leaderStays = onlyIfEvener && !isLeaderSource(led);
             if (leaderStays) {
                 peers.put(led.id(), region.leader());
                 closed.add(led.id());
@@ -213,19 +214,19 @@ public final class Scatter {
                 }
                 long place =
                         peers.containsKey(peer.storeId()) ? peer.storeId() : place(peer, store);
-                if (!store.info().tiflash() && served(peer)) {
+                if (!store.info().tiflash() && ruleAllowsLeader(peer)) {
                     mayLead.add(place);
                 }
             }
             leader = leaderStays ? led.id() : chooseLeader();
         }
 
-        private boolean givesLeaders(Store store) {
+        private boolean isLeaderSource(Store store) {
             return store != null
                     && StoreFilter.check(cluster, store, Role.LEADER_SOURCE, Priority.LOW) == null;
         }
 
-        private boolean served(Peer peer) {
+        private boolean ruleAllowsLeader(Peer peer) {
             RegionFit.RuleFit rule = fit.on(peer.storeId());
             return !peer.isLearner()
                     && !peer.witness()
@@ -262,8 +263,8 @@ public final class Scatter {
                     .filter(store -> counts.peers(store.id()) < most || most == fewest)
                     .filter(store -> counts.peers(store.id()) < here - (onlyIfEvener ? 1 : 0))
                     .filter(store -> !closed.contains(store.id()))
-                    .filter(this::open)
-                    .filter(store -> fit.replace(from.id(), store))
+                    .filter(this::isTarget)
+                    .filter(store -> fit.canReplace(from.id(), store))
                     .min(
                             Comparator.comparingInt((Store store) -> counts.peers(store.id()))
                                     .thenComparingInt(
@@ -272,7 +273,7 @@ public final class Scatter {
                     .orElse(from.id());
         }
 
-        private boolean open(Store store) {
+        private boolean isTarget(Store store) {
             return StoreFilter.check(cluster, store, Role.SCATTER_TARGET, Priority.HIGH) == null;
         }
 
@@ -285,7 +286,7 @@ public final class Scatter {
             Comparator<Long> fewest = Comparator.comparingInt(counts::leaders);
             long best =
                     mayLead.stream()
-                            .filter(store -> !onlyIfEvener || store == now || takesLeaders(store))
+                            .filter(store -> !onlyIfEvener || store == now || isLeaderTarget(store))
                             .min(fewest.thenComparing(store -> store != now))
                             .orElseThrow(this::leaderless);
             boolean evener = counts.leaders(now) > counts.leaders(best) + 1;
@@ -297,7 +298,7 @@ public final class Scatter {
             return refused(region, "has no store that can hold its leader");
         }
 
-        private boolean takesLeaders(long storeId) {
+        private boolean isLeaderTarget(long storeId) {
             Store store = cluster.stores().get(storeId);
             return StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.HIGH) == null;
         }
@@ -327,11 +328,11 @@ public final class Scatter {
         /** Adds the region's target placement to the group's counts. */
         void count() {
             counts.place(peers.keySet(), leader);
-            peers.keySet().forEach(storeId -> tell(storeId, false));
-            tell(leader, true);
+            peers.keySet().forEach(storeId -> notifyPlaced(storeId, false));
+            notifyPlaced(leader, true);
         }
 
-        private void tell(long storeId, boolean leads) {
+        private void notifyPlaced(long storeId, boolean leads) {
             Store store = cluster.stores().get(storeId);
             if (store != null && !store.removed()) {
                 listener.placed(store, leads);

@@ -28,13 +28,13 @@ final class ScatterRange implements Scheduler {
 
     private final Cluster cluster;
     private final Operators operators;
-    private final EvenLeaders leaders;
-    private final EvenRegions regions;
+    private final LeaderBalancer leaders;
+    private final RegionBalancer regions;
     private final String rangeName;
     private KeySpan span;
 
     /** The statistics of the range, computed at {@link #countedAt}. */
-    private KeyRange range;
+    private KeyRangeScope range;
 
     private long countedAt;
 
@@ -45,14 +45,14 @@ final class ScatterRange implements Scheduler {
         if (rangeName.isEmpty()) {
             throw SchedulerRefused.wrongConfig("range name");
         }
-        leaders = new EvenLeaders(cluster, operators, "scatter-range-leader-" + rangeName);
-        regions = new EvenRegions(cluster, operators, "scatter-range-region-" + rangeName);
-        become(config);
+        leaders = new LeaderBalancer(cluster, operators, "scatter-range-leader-" + rangeName);
+        regions = new RegionBalancer(cluster, operators, "scatter-range-region-" + rangeName);
+        applyConfig(config);
     }
 
     /** Updates the key range. The range name cannot change. */
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         span = new KeySpan(key(config, START), key(config, END));
         range = null;
     }
@@ -92,9 +92,9 @@ final class ScatterRange implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
+    public List<Operator> schedule(Trail trail) {
         if (range == null || cluster.now() != countedAt) {
-            range = new KeyRange(cluster, span);
+            range = new KeyRangeScope(cluster, span);
             countedAt = cluster.now();
         }
         List<Operator> found = List.of();
@@ -115,11 +115,11 @@ final class ScatterRange implements Scheduler {
     }
 
     private boolean full(Setting limit) {
-        return Limits.reached(cluster, operators, Kind.RANGE, limit);
+        return ScheduleLimits.reached(cluster, operators, Kind.RANGE, limit);
     }
 
     @Override
-    public boolean limited() {
+    public boolean limitReached() {
         return full(Setting.LEADER_SCHEDULE_LIMIT) && full(Setting.REGION_SCHEDULE_LIMIT);
     }
 
@@ -137,7 +137,7 @@ final class ScatterRange implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (input.get(RANGE_NAME) instanceof String other && !other.equals(rangeName)) {
             throw new SchedulerRefused(
                     Problem.FIXED, "Cannot change the range name, please delete this schedule");
@@ -145,7 +145,7 @@ final class ScatterRange implements Scheduler {
         Bytes start = requestedKey(input, START, span.start());
         Bytes end = requestedKey(input, END, span.end());
         Ranges.checked(List.of(new KeySpan(start, end)));
-        return new Change(config(rangeName, start, end), null);
+        return new ConfigUpdate(config(rangeName, start, end), null);
     }
 
     private static Bytes requestedKey(Map<String, Object> input, String name, Bytes current) {

@@ -36,7 +36,7 @@ public final class ScatterRequest {
     private final Set<Long> left;
     private final Map<Long, String> failures = new HashMap<>();
     private final int regions;
-    private final Retries retries;
+    private final RetryBackoff retries;
 
     /** The regions that the current attempt has not reached yet. */
     private final Deque<Long> untried = new ArrayDeque<>();
@@ -60,7 +60,7 @@ public final class ScatterRequest {
         this.freeRemovals = freeRemovals;
         left = new LinkedHashSet<>(regionIds);
         regions = left.size();
-        this.retries = new Retries(retries);
+        this.retries = new RetryBackoff(retries);
     }
 
     /** Continues the request if an attempt is due, and returns whether the request is finished. */
@@ -74,7 +74,7 @@ public final class ScatterRequest {
                 retries.tried(cluster.now());
             }
         }
-        return left.isEmpty() || retries.over();
+        return left.isEmpty() || retries.exhausted();
     }
 
     /** Returns false if the region has to wait for peer ids, which is not a failed attempt. */
@@ -83,7 +83,7 @@ public final class ScatterRequest {
         Region region = cluster.regions().get(id);
         if (region == null) {
             if (failures.put(id, "failed to find region " + name) == null) {
-                scatter.unknown();
+                scatter.recordUnknownRegion();
             }
             return true;
         }

@@ -37,14 +37,14 @@ public interface Scheduler {
      * Runs one scheduling round. Regions are picked at random, so the next round may have a
      * different result.
      *
-     * @param trail notified of every skipped store and region; use {@link Telling} to record skips
-     *     in the form that the diagnosis expects
+     * @param trail notified of every skipped store and region; use {@link SkipRecorder} to record
+     *     skips in the form that the diagnosis expects
      * @return the new operators, or an empty list if there is nothing to do
      */
-    List<Operator> round(Trail trail);
+    List<Operator> schedule(Trail trail);
 
     /** Returns whether the scheduler's operators have reached their schedule limit. */
-    boolean limited();
+    boolean limitReached();
 
     /** Returns the interval after a round that created no operator, given the previous interval. */
     default long nextInterval(long millis) {
@@ -60,7 +60,7 @@ public interface Scheduler {
      * Returns the balance scores keyed by store id, or an empty map if this scheduler does not
      * score stores.
      */
-    default Map<Long, Standing> standings() {
+    default Map<Long, BalanceScore> storeScores() {
         return Map.of();
     }
 
@@ -84,7 +84,7 @@ public interface Scheduler {
      *
      * @throws SchedulerRefused if a value is invalid, in which case nothing changes
      */
-    void become(Map<String, Object> config);
+    void applyConfig(Map<String, Object> config);
 
     /**
      * Returns the configuration as the API shows it, or null if this scheduler has no configuration
@@ -99,16 +99,16 @@ public interface Scheduler {
      *
      * @param answer the response message, or null if there is none
      */
-    record Change(Map<String, Object> config, String answer) {}
+    record ConfigUpdate(Map<String, Object> config, String message) {}
 
     /**
      * Returns the configuration with a client's changes. The caller persists it and then applies it
-     * with {@link #become}.
+     * with {@link #applyConfig}.
      *
      * @param input the request body
      * @throws SchedulerRefused if a value is invalid
      */
-    default Change changed(Map<String, Object> input) {
+    default ConfigUpdate updatedConfig(Map<String, Object> input) {
         throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
     }
 
@@ -118,7 +118,7 @@ public interface Scheduler {
      *
      * @throws SchedulerRefused if the store is not in the configuration
      */
-    default Map<String, Object> without(long storeId) {
+    default Map<String, Object> configWithoutStore(long storeId) {
         throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
     }
 

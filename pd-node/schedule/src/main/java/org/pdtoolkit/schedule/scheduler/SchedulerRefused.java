@@ -66,7 +66,7 @@ public final class SchedulerRefused extends RuntimeException {
         return new SchedulerRefused(
                 Problem.WRONG_TYPE,
                 "json: cannot unmarshal "
-                        + Values.jsonType(value)
+                        + ConfigValues.jsonType(value)
                         + " into Go struct field "
                         + field
                         + " of type "

@@ -28,7 +28,7 @@ public enum SchedulerType {
     TRANSFER_WITNESS_LEADER("transfer-witness-leader");
 
     /** The default schedulers, in PD's order. They run in every cluster unless removed. */
-    public static final List<SchedulerType> STANDARD =
+    public static final List<SchedulerType> DEFAULTS =
             List.of(
                     BALANCE_REGION,
                     BALANCE_LEADER,

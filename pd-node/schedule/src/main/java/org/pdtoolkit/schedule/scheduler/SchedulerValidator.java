@@ -8,12 +8,12 @@ import org.pdtoolkit.schedule.operator.Operators;
 
 /** Validates scheduler configurations by loading them into a private, empty cluster. */
 public final class SchedulerValidator {
-    private final SchedulerMaker maker;
+    private final SchedulerFactory maker;
 
     public SchedulerValidator() {
         // No scheduler runs in this cluster, so it needs neither ids nor random numbers.
         Cluster empty = new Cluster(() -> PeerIds.NONE, () -> 0);
-        maker = new SchedulerMaker(empty, new Operators(empty));
+        maker = new SchedulerFactory(empty, new Operators(empty));
     }
 
     /**
@@ -24,6 +24,6 @@ public final class SchedulerValidator {
     public void check(String name, Map<String, Object> config) {
         SchedulerType ranged = SchedulerType.SCATTER_RANGE;
         (name.startsWith(ranged.text()) ? Optional.of(ranged) : SchedulerType.of(name))
-                .ifPresent(type -> maker.make(type, config));
+                .ifPresent(type -> maker.create(type, config));
     }
 }

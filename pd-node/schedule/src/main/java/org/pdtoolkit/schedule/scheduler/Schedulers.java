@@ -69,13 +69,13 @@ public final class Schedulers {
     public record Changes(
             List<Entry> list, Map<String, Map<String, Object>> configs, String answer) {}
 
-    private static final Comparator<Turn> URGENT_FIRST =
+    private static final Comparator<ScheduleController> URGENT_FIRST =
             Comparator.comparing(turn -> !turn.scheduler.type().urgent());
 
     private final Cluster cluster;
     private final Operators operators;
-    private final SchedulerMaker maker;
-    private final Map<String, Turn> running = new TreeMap<>();
+    private final SchedulerFactory maker;
+    private final Map<String, ScheduleController> running = new TreeMap<>();
     private List<Entry> list = List.of();
 
     /** The configurations that are persisted or being persisted, keyed by scheduler name. */
@@ -96,12 +96,12 @@ public final class Schedulers {
     public Schedulers(Cluster cluster, Operators operators) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
-        maker = new SchedulerMaker(cluster, operators);
+        maker = new SchedulerFactory(cluster, operators);
     }
 
     /** Returns the default scheduler list of a new cluster. */
     public static List<Entry> standard() {
-        return SchedulerType.STANDARD.stream()
+        return SchedulerType.DEFAULTS.stream()
                 .map(type -> new Entry(type.listed(), List.of(), false))
                 .toList();
     }
@@ -149,7 +149,7 @@ public final class Schedulers {
             }
         }
         durable.clear();
-        configs.forEach((name, config) -> durable.put(name, Values.normal(config)));
+        configs.forEach((name, config) -> durable.put(name, ConfigValues.normalize(config)));
         stored.clear();
         stored.putAll(durable);
         return problems;
@@ -157,15 +157,15 @@ public final class Schedulers {
 
     private void follow(SchedulerType type, Entry entry, Map<String, Object> config) {
         String name = name(type, entry);
-        Turn turn = running.get(name);
+        ScheduleController turn = running.get(name);
         if (turn == null) {
             Scheduler scheduler =
-                    maker.make(
+                    maker.create(
                             type, config == null ? maker.config(type, entry.arguments()) : config);
             scheduler.start();
-            running.put(name, new Turn(scheduler, cluster));
-        } else if (config != null && !Values.normal(config).equals(stored.get(name))) {
-            turn.scheduler.become(config);
+            running.put(name, new ScheduleController(scheduler, cluster));
+        } else if (config != null && !ConfigValues.normalize(config).equals(stored.get(name))) {
+            turn.scheduler.applyConfig(config);
         }
     }
 
@@ -182,13 +182,13 @@ public final class Schedulers {
      * @throws SchedulerRefused if the scheduler is already running or its arguments are invalid
      */
     public Changes add(SchedulerType type, List<String> arguments) {
-        Scheduler scheduler = maker.make(type, maker.config(type, arguments));
+        Scheduler scheduler = maker.create(type, maker.config(type, arguments));
         if (running.containsKey(scheduler.name())) {
             throw new SchedulerRefused(Problem.EXISTS);
         }
         List<Entry> longer = new ArrayList<>(list);
         // Replace any entry with this name that failed to start.
-        longer.removeIf(listed -> runs(listed, scheduler.name()));
+        longer.removeIf(listed -> enables(listed, scheduler.name()));
         Entry entry = new Entry(type.listed(), arguments, false);
         int disabled = longer.indexOf(new Entry(type.listed(), arguments, true));
         if (disabled >= 0) {
@@ -208,7 +208,7 @@ public final class Schedulers {
     public Changes remove(String name) {
         List<Entry> shorter = new ArrayList<>();
         for (Entry entry : list) {
-            if (!runs(entry, name)) {
+            if (!enables(entry, name)) {
                 shorter.add(entry);
             } else if (standard().stream().anyMatch(own -> own.type().equals(entry.type()))) {
                 shorter.add(new Entry(entry.type(), entry.arguments(), true));
@@ -221,7 +221,7 @@ public final class Schedulers {
     }
 
     /** Returns whether the entry enables the scheduler with this name. */
-    private static boolean runs(Entry entry, String name) {
+    private static boolean enables(Entry entry, String name) {
         return !entry.disabled()
                 && SchedulerType.ofListed(entry.type())
                         .filter(type -> name(type, entry).equals(name))
@@ -234,7 +234,7 @@ public final class Schedulers {
      * @param input the request body
      */
     public Changes configure(String name, Map<String, Object> input) {
-        return changed(name, get(name).changed(input));
+        return changed(name, get(name).updatedConfig(input));
     }
 
     /** Returns the changes that add a balance-range job; see {@link BalanceRange#withJob}. */
@@ -251,8 +251,8 @@ public final class Schedulers {
         return (BalanceRange) get(BALANCE_RANGE);
     }
 
-    private Changes changed(String name, Scheduler.Change change) {
-        return new Changes(list, Map.of(name, change.config()), change.answer());
+    private Changes changed(String name, Scheduler.ConfigUpdate change) {
+        return new Changes(list, Map.of(name, change.config()), change.message());
     }
 
     /**
@@ -260,7 +260,7 @@ public final class Schedulers {
      * store removes the scheduler.
      */
     public Changes forget(String name, long storeId) {
-        Map<String, Object> rest = get(name).without(storeId);
+        Map<String, Object> rest = get(name).configWithoutStore(storeId);
         return rest.isEmpty()
                 ? new Changes(remove(name).list(), Map.of(name, rest), LAST_STORE)
                 : new Changes(list, Map.of(name, rest), null);
@@ -272,11 +272,11 @@ public final class Schedulers {
      * @throws SchedulerRefused if there is none
      */
     public Scheduler get(String name) {
-        return turn(name).scheduler;
+        return controller(name).scheduler;
     }
 
-    private Turn turn(String name) {
-        Turn turn = running.get(name);
+    private ScheduleController controller(String name) {
+        ScheduleController turn = running.get(name);
         if (turn == null) {
             throw new SchedulerRefused(Problem.NOT_FOUND);
         }
@@ -296,7 +296,8 @@ public final class Schedulers {
     public void pause(String name, long seconds) {
         long now = cluster.now();
         Pause pause = seconds <= 0 ? Pause.NONE : new Pause(now, now + seconds * 1_000);
-        Collection<Turn> turns = name.equals(ALL) ? running.values() : List.of(turn(name));
+        Collection<ScheduleController> turns =
+                name.equals(ALL) ? running.values() : List.of(controller(name));
         turns.forEach(turn -> turn.pause(pause));
     }
 
@@ -320,7 +321,7 @@ public final class Schedulers {
 
     /** Notifies transfer-witness-leader of a region whose leader is a witness. */
     public void ledByWitness(Region region) {
-        Turn turn = running.get(SchedulerType.TRANSFER_WITNESS_LEADER.text());
+        ScheduleController turn = running.get(SchedulerType.TRANSFER_WITNESS_LEADER.text());
         if (turn != null) {
             ((TransferWitnessLeader) turn.scheduler).ledByWitness(region.id());
         }
@@ -331,9 +332,9 @@ public final class Schedulers {
      * a limit and the balancing schedulers always find work in a large cluster.
      */
     public void tick(Trail trail) {
-        List<Turn> turns = new ArrayList<>(running.values());
+        List<ScheduleController> turns = new ArrayList<>(running.values());
         turns.sort(URGENT_FIRST);
-        for (Turn turn : turns) {
+        for (ScheduleController turn : turns) {
             try {
                 List<Operator> found = turn.tick(trail);
                 if (!found.isEmpty()) {
@@ -355,7 +356,7 @@ public final class Schedulers {
 
     /** Returns the scheduler's diagnosis, or null before its first round. */
     public Diagnosis diagnosis(String name) {
-        Turn turn = running.get(name);
+        ScheduleController turn = running.get(name);
         return turn == null
                 ? new Diagnosis(name, Status.DISABLED, "", cluster.now(), Map.of())
                 : turn.diagnosis();

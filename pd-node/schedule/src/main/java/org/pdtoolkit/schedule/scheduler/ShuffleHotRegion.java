@@ -35,7 +35,7 @@ final class ShuffleHotRegion implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
-        become(config);
+        applyConfig(config);
     }
 
     static Map<String, Object> config(List<String> arguments) {
@@ -47,8 +47,8 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public void become(Map<String, Object> config) {
-        limit = Values.stored(config, LIMIT, 1, Integer.MAX_VALUE);
+    public void applyConfig(Map<String, Object> config) {
+        limit = ConfigValues.stored(config, LIMIT, 1, Integer.MAX_VALUE);
     }
 
     @Override
@@ -57,12 +57,12 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
-        Traffic traffic = cluster.chance().nextBoolean() ? Traffic.READ : Traffic.WRITE;
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        Traffic traffic = cluster.random().nextBoolean() ? Traffic.READ : Traffic.WRITE;
         List<StoreLoad> loads = cluster.hot().asLeaders(traffic);
-        for (StoreLoad load : RegionPicker.shuffled(loads, cluster.chance())) {
-            for (HotPeer hot : RegionPicker.shuffled(load.peers(), cluster.chance())) {
+        for (StoreLoad load : RegionPicker.shuffled(loads, cluster.random())) {
+            for (HotPeer hot : RegionPicker.shuffled(load.peers(), cluster.random())) {
                 Region region = cluster.regions().get(hot.regionId());
                 if (region != null && regions.movable(region, Priority.LOW, skips)) {
                     return move(region, skips);
@@ -72,12 +72,13 @@ final class ShuffleHotRegion implements Scheduler {
         return List.of();
     }
 
-    private List<Operator> move(Region region, Telling skips) {
+    private List<Operator> move(Region region, SkipRecorder skips) {
         Store source = cluster.stores().get(region.leader().storeId());
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
                 regions.store(
-                        store -> regions.takes(region, fit, source, store, Priority.LOW, skips));
+                        store ->
+                                regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }
@@ -100,10 +101,10 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
+    public boolean limitReached() {
         return operators.count(Kind.HOT_REGION) >= limit
-                || Limits.regions(cluster, operators)
-                || Limits.leaders(cluster, operators);
+                || ScheduleLimits.regions(cluster, operators)
+                || ScheduleLimits.leaders(cluster, operators);
     }
 
     @Override
@@ -119,12 +120,12 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
-        return new Change(withLimit(input.get(LIMIT)), null);
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
+        return new ConfigUpdate(withLimit(input.get(LIMIT)), null);
     }
 
     private static Map<String, Object> withLimit(Object value) {
-        Long wanted = Values.whole(value, 1, Integer.MAX_VALUE);
+        Long wanted = ConfigValues.integerInRange(value, 1, Integer.MAX_VALUE);
         if (wanted == null) {
             throw SchedulerRefused.invalid("invalid limit");
         }

@@ -36,9 +36,9 @@ final class ShuffleLeader extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
-        Store taker = regions.store(store -> takes(store, skips));
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        Store taker = regions.store(store -> isTarget(store, skips));
         if (taker == null) {
             return List.of();
         }
@@ -49,8 +49,8 @@ final class ShuffleLeader extends RangedScheduler {
                         Part.FOLLOWER,
                         spans(),
                         skips,
-                        regions.free(Priority.LOW),
-                        regions::led,
+                        regions.noOperator(Priority.LOW),
+                        regions::hasLeader,
                         regions::healthy);
         if (region == null) {
             return List.of();
@@ -65,7 +65,7 @@ final class ShuffleLeader extends RangedScheduler {
         }
     }
 
-    private boolean takes(Store store, Telling skips) {
+    private boolean isTarget(Store store, SkipRecorder skips) {
         Reason reason = StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.LOW);
         reason = reason == null ? StoreFilter.specialTarget(store) : reason;
         if (reason != null) {
@@ -75,7 +75,7 @@ final class ShuffleLeader extends RangedScheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.leaders(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.leaders(cluster, operators);
     }
 }

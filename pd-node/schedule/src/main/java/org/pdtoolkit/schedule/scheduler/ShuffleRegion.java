@@ -45,11 +45,11 @@ final class ShuffleRegion implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
-        become(config);
+        applyConfig(config);
     }
 
     @Override
-    public void become(Map<String, Object> config) {
+    public void applyConfig(Map<String, Object> config) {
         spans = Ranges.of(config.get("ranges"));
         roles =
                 config.get(ROLES) instanceof List<?> list
@@ -73,9 +73,9 @@ final class ShuffleRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
-        for (Store source : RegionPicker.shuffled(cluster.stores().all(), cluster.chance())) {
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
+        for (Store source : RegionPicker.shuffled(cluster.stores().all(), cluster.random())) {
             Reason reason = StoreFilter.check(cluster, source, Role.REGION_SOURCE, Priority.LOW);
             reason = reason == null ? StoreFilter.specialSource(cluster, source) : reason;
             if (reason != null) {
@@ -90,7 +90,7 @@ final class ShuffleRegion implements Scheduler {
         return List.of();
     }
 
-    private Region pick(Store source, Telling skips) {
+    private Region pick(Store source, SkipRecorder skips) {
         Region region = null;
         for (Map.Entry<String, Part> part : PARTS.entrySet()) {
             if (region == null && roles.contains(part.getKey())) {
@@ -100,8 +100,8 @@ final class ShuffleRegion implements Scheduler {
                                 part.getValue(),
                                 spans,
                                 skips,
-                                regions.free(Priority.LOW),
-                                regions::led,
+                                regions.noOperator(Priority.LOW),
+                                regions::hasLeader,
                                 regions::healthy,
                                 regions::replicated);
             }
@@ -109,11 +109,12 @@ final class ShuffleRegion implements Scheduler {
         return region;
     }
 
-    private List<Operator> move(Region region, Store source, Telling skips) {
+    private List<Operator> move(Region region, Store source, SkipRecorder skips) {
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
                 regions.store(
-                        store -> regions.takes(region, fit, source, store, Priority.LOW, skips));
+                        store ->
+                                regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }
@@ -130,8 +131,8 @@ final class ShuffleRegion implements Scheduler {
     }
 
     @Override
-    public boolean limited() {
-        return Limits.regions(cluster, operators);
+    public boolean limitReached() {
+        return ScheduleLimits.regions(cluster, operators);
     }
 
     @Override
@@ -148,13 +149,13 @@ final class ShuffleRegion implements Scheduler {
     }
 
     @Override
-    public Change changed(Map<String, Object> input) {
+    public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (!(input.get(ROLES) instanceof List<?> list)) {
             throw SchedulerRefused.invalid(
                     "invalid roles: expected a list, got " + input.get(ROLES));
         }
         Map<String, Object> changed = config();
         changed.put(ROLES, roles(list));
-        return new Change(changed, "Config is updated.");
+        return new ConfigUpdate(changed, "Config is updated.");
     }
 }

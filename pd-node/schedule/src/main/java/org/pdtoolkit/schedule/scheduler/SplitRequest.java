@@ -41,7 +41,7 @@ public final class SplitRequest {
     private final int keys;
     private final Set<Bytes> awaited = new LinkedHashSet<>();
     private final Set<Long> newRegions = new TreeSet<>(Long::compareUnsigned);
-    private final Retries retries;
+    private final RetryBackoff retries;
     private long waitUntil;
 
     /**
@@ -58,7 +58,7 @@ public final class SplitRequest {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         this.toCheck = Objects.requireNonNull(toCheck, "toCheck");
-        this.retries = new Retries(retries);
+        this.retries = new RetryBackoff(retries);
         left = new LinkedHashSet<>(keys);
         this.keys = left.size();
     }
@@ -71,7 +71,8 @@ public final class SplitRequest {
             waitUntil = cluster.now() + WAIT_MILLIS;
             retries.tried(cluster.now());
         }
-        return awaited.isEmpty() && (retries.over() || left.stream().allMatch(this::isBoundary));
+        return awaited.isEmpty()
+                && (retries.exhausted() || left.stream().allMatch(this::isBoundary));
     }
 
     /**
@@ -102,7 +103,7 @@ public final class SplitRequest {
         byRegion(left)
                 .forEach(
                         (id, keysInside) -> {
-                            if (ordered(cluster.regions().get(id), keysInside)) {
+                            if (addSplitOperator(cluster.regions().get(id), keysInside)) {
                                 awaited.addAll(keysInside);
                             }
                         });
@@ -128,7 +129,7 @@ public final class SplitRequest {
         return groups;
     }
 
-    private boolean ordered(Region region, List<Bytes> keysInside) {
+    private boolean addSplitOperator(Region region, List<Bytes> keysInside) {
         try {
             return operators.add(
                     Orders.split(

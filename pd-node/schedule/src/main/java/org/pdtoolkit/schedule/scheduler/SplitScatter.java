@@ -83,7 +83,7 @@ public final class SplitScatter {
         if (parts.isEmpty() || limit() == 0) {
             return;
         }
-        forgetOld();
+        removeExpired();
         List<Long> all = new ArrayList<>(parts);
         all.add(parent);
         long added = all.stream().filter(id -> !waiting.containsKey(id)).count();
@@ -103,13 +103,13 @@ public final class SplitScatter {
         return cluster.settings().count(Setting.SPLIT_SCATTER_SCHEDULE_LIMIT);
     }
 
-    private void forgetOld() {
+    private void removeExpired() {
         waiting.values().removeIf(region -> cluster.now() >= region.expiresAt());
     }
 
     /** Scatters queued regions, up to {@code split-scatter-schedule-limit}. */
     public void tick() {
-        forgetOld();
+        removeExpired();
         if (limit() == 0) {
             waiting.clear();
         }
@@ -129,7 +129,7 @@ public final class SplitScatter {
             nextAt = cluster.now() + RETRY_MILLIS;
         }
         for (Waiting region : ready) {
-            if (scattered(region)) {
+            if (tryScatter(region)) {
                 waiting.remove(region.regionId());
             } else {
                 waiting.put(region.regionId(), region.after(cluster.now() + RETRY_MILLIS));
@@ -145,7 +145,7 @@ public final class SplitScatter {
                 && Long.compareUnsigned(parent.epoch().version(), region.parentVersion()) >= 0;
     }
 
-    private boolean scattered(Waiting waits) {
+    private boolean tryScatter(Waiting waits) {
         Region region = cluster.regions().get(waits.regionId());
         if (cluster.labels().denied(region, "schedule")) {
             return false;
@@ -153,7 +153,8 @@ public final class SplitScatter {
         Group group = group(region, waits.parent());
         try {
             Operator operator =
-                    scatter.even(region, group.name(), counts(group, waits.family()), DESCRIPTION);
+                    scatter.scatterIfImproved(
+                            region, group.name(), counts(group, waits.family()), DESCRIPTION);
             return operator == null || operators.add(operator);
         } catch (OperatorRefused e) {
             return false;

@@ -8,7 +8,8 @@ public final class Tolerance {
     private Tolerance() {}
 
     public static long regionMib(Cluster cluster) {
-        return Balance.tolerated(new WholeCluster(cluster, List.of()), Balance.Load.REGION_SIZE);
+        return BalanceScorer.tolerated(
+                new ClusterScope(cluster, List.of()), BalanceScorer.Load.REGION_SIZE);
     }
 
     /**
@@ -16,6 +17,7 @@ public final class Tolerance {
      * leader-schedule-policy}.
      */
     public static long leaders(Cluster cluster) {
-        return Balance.tolerated(new WholeCluster(cluster, List.of()), Balance.leaderLoad(cluster));
+        return BalanceScorer.tolerated(
+                new ClusterScope(cluster, List.of()), BalanceScorer.leaderLoad(cluster));
     }
 }

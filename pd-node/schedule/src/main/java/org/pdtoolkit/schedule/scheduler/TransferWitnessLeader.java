@@ -49,8 +49,8 @@ final class TransferWitnessLeader extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> round(Trail trail) {
-        Telling skips = new Telling(trail, name());
+    public List<Operator> schedule(Trail trail) {
+        SkipRecorder skips = new SkipRecorder(trail, name());
         List<Operator> found = new ArrayList<>();
         for (Iterator<Long> next = waiting.iterator(); next.hasNext() && found.size() < BATCH; ) {
             Region region = cluster.regions().get(next.next());
@@ -62,7 +62,7 @@ final class TransferWitnessLeader extends RangedScheduler {
         return found;
     }
 
-    private void transfer(Region region, Telling skips, List<Operator> found) {
+    private void transfer(Region region, SkipRecorder skips, List<Operator> found) {
         List<Long> targets = new ArrayList<>();
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
@@ -82,7 +82,7 @@ final class TransferWitnessLeader extends RangedScheduler {
             skips.region(region.id(), region.leader().storeId(), Reason.REGION_NO_TARGET_STORE);
             return;
         }
-        long any = targets.get(cluster.chance().nextInt(targets.size()));
+        long any = targets.get(cluster.random().nextInt(targets.size()));
         try {
             found.add(
                     Orders.transferLeader(
@@ -94,7 +94,7 @@ final class TransferWitnessLeader extends RangedScheduler {
     }
 
     @Override
-    public boolean limited() {
+    public boolean limitReached() {
         return false;
     }
 }

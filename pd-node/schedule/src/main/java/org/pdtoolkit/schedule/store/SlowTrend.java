@@ -14,11 +14,11 @@ public record SlowTrend(double cause, double causeRate, double result, double re
     /** Values with a smaller magnitude count as 0. */
     private static final double LEAST = 1e-9;
 
-    public boolean takesLonger() {
+    public boolean latencyRising() {
         return causeRate > LEAST;
     }
 
-    public boolean doesLess() {
+    public boolean throughputFalling() {
         return resultRate < -LEAST;
     }
 

@@ -5,20 +5,20 @@ package org.pdtoolkit.schedule.store;
  * operator may also use free capacity in the windows of lower priorities.
  */
 final class SnapshotWindows {
-    private static final long STANDARD_MIB = 100;
+    private static final long DEFAULT_MIB = 100;
 
     /** A window with this much free capacity accepts a snapshot of any size. */
     private static final long ROOM_MIB = 10;
 
-    private static final double BY_LAST_ERROR = 20;
-    private static final double BY_ALL_ERRORS = 10;
+    private static final double PROPORTIONAL_GAIN = 20;
+    private static final double INTEGRAL_GAIN = 10;
 
     private final long[] sizes = new long[Priority.values().length];
     private final long[] used = new long[sizes.length];
     private double errors;
 
     SnapshotWindows() {
-        resize(STANDARD_MIB);
+        resize(DEFAULT_MIB);
     }
 
     private void resize(long lowest) {
@@ -52,7 +52,7 @@ final class SnapshotWindows {
         }
     }
 
-    void giveBack(long mib) {
+    void release(long mib) {
         long rest = mib;
         for (int i = used.length - 1; i >= 0 && rest > 0; i--) {
             long freed = Math.min(rest, used[i]);
@@ -67,12 +67,12 @@ final class SnapshotWindows {
      *
      * @param error positive if the store was fast and can send more concurrently
      */
-    void learn(double error) {
+    void feedback(double error) {
         if (open(0)) {
             return;
         }
         errors += error;
-        resize(Math.max(STANDARD_MIB, (long) (BY_LAST_ERROR * error + BY_ALL_ERRORS * errors)));
+        resize(Math.max(DEFAULT_MIB, (long) (PROPORTIONAL_GAIN * error + INTEGRAL_GAIN * errors)));
     }
 
     long used(Priority priority) {

@@ -111,9 +111,9 @@ public final class StoreLimits {
      * Releases the cost of a change that has ended, successfully or not. Only snapshot costs are
      * released.
      */
-    public void giveBack(long storeId, Change change, long cost) {
+    public void release(long storeId, Change change, long cost) {
         if (change == Change.SEND_SNAPSHOT) {
-            store(storeId).windows.giveBack(cost);
+            store(storeId).windows.release(cost);
         }
     }
 
@@ -125,7 +125,7 @@ public final class StoreLimits {
      */
     public void snapshotSent(long storeId, long workSeconds, long totalSeconds) {
         double error = 2.0 * Math.max(SNAPSHOT_SECONDS_MIN, workSeconds) - totalSeconds;
-        store(storeId).windows.learn(error);
+        store(storeId).windows.feedback(error);
     }
 
     SnapshotWindows windows(long storeId) {

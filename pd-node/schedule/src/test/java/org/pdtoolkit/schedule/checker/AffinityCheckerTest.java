@@ -57,44 +57,47 @@ class AffinityCheckerTest {
     }
 
     @Test
-    void theFirstWholeRegionSaysWhereAllOthersGo() {
-        assertFalse(groups.binds(first), "until the group has a place, balance is free");
-        assertEquals("none", scenario.answer(first));
+    void firstFullyReplicatedRegionSetsTheGroupPlacement() {
+        assertFalse(
+                groups.excludesFromBalancing(first),
+                "until the group has a place, balance is free");
+        assertEquals("none", scenario.nextOperator(first));
         assertEquals(List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 3L))), groups.unstored());
-        assertTrue(groups.binds(second));
-        assertFalse(groups.binds(outside));
+        assertTrue(groups.excludesFromBalancing(second));
+        assertFalse(groups.excludesFromBalancing(outside));
         assertEquals(
-                "affinity-move-region AL1 ENTER{+1 -4} LEAVE TL2>1 RP4", scenario.answer(second));
-        assertEquals("none", scenario.answer(outside));
+                "affinity-move-region AL1 ENTER{+1 -4} LEAVE TL2>1 RP4",
+                scenario.nextOperator(second));
+        assertEquals("none", scenario.nextOperator(outside));
         AffinityGroups.View view = groups.get("g");
         assertEquals(List.of(1, 2, 1), List.of(view.ranges(), view.regions(), view.fitting()));
     }
 
     @Test
-    void aRegionWithoutAllReplicasSaysNothing() {
-        scenario.answer(region(1, "b", "c", "{1*,2}"));
+    void underReplicatedRegionDoesNotSetThePlacement() {
+        scenario.nextOperator(region(1, "b", "c", "{1*,2}"));
         assertEquals(List.of(), groups.unstored());
     }
 
     @Test
-    void aSilentStoreHoldsTheGroupUpAndALostOneFreesIt() {
-        scenario.answer(first);
+    void disconnectedStoreBlocksTheGroupAndDownStoreReleasesIt() {
+        scenario.nextOperator(first);
         later(MINUTE);
-        assertTrue(groups.binds(second), "the store may be back soon");
-        assertEquals("none", scenario.answer(second));
+        assertTrue(groups.excludesFromBalancing(second), "the store may be back soon");
+        assertEquals("none", scenario.nextOperator(second));
         later(10 * MINUTE);
         later(10_000);
-        assertFalse(groups.binds(second));
+        assertFalse(groups.excludesFromBalancing(second));
         region(1, "b", "c", "{1*,2,4}");
-        assertEquals("none", scenario.answer(scenario.cluster.regions().get(1)));
+        assertEquals("none", scenario.nextOperator(scenario.cluster.regions().get(1)));
         assertEquals(List.of(new AffinityGroup("g", 1, 1, List.of(1L, 2L, 4L))), groups.unstored());
     }
 
     @Test
-    void thoseThatLieTogetherAreMerged() {
-        scenario.answer(first);
+    void mergesColocatedRegions() {
+        scenario.nextOperator(first);
         Region beside = region(2, "c", "d", "{1*,2,3}");
-        assertEquals("none", scenario.answer(beside), "sizes are not known yet");
+        assertEquals("none", scenario.nextOperator(beside), "sizes are not known yet");
         later(MINUTE - 1);
         later(1);
         scenario.cluster
@@ -102,8 +105,9 @@ class AffinityCheckerTest {
                 .get(3)
                 .heartbeat(scenario.cluster.stores().get(3).stats(), scenario.cluster.now());
         later(10_000);
-        assertTrue(scenario.answer(first).startsWith("affinity-merge-region"), "now they are");
-        assertEquals("none", scenario.answer(beside), "one merge a minute");
+        assertTrue(
+                scenario.nextOperator(first).startsWith("affinity-merge-region"), "now they are");
+        assertEquals("none", scenario.nextOperator(beside), "one merge a minute");
         assertTrue(groups.keepsWhole(first));
     }
 }

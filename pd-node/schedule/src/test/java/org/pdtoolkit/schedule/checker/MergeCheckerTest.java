@@ -80,7 +80,7 @@ class MergeCheckerTest {
     /** Cases M4 and M5: store 5 holds both regions. */
     @ParameterizedTest
     @CsvSource({"1/removing, none", "1/gone, none", "5/removing, none"})
-    void noPeerIsBroughtToAStoreThatIsLeft(String store, String done) {
+    void movesNoPeerToARemovingStore(String store, String done) {
         scenario.store(store);
         assertEquals(done, target(3));
     }
@@ -101,13 +101,13 @@ class MergeCheckerTest {
         scenario.cluster.labels(scenario.cluster.labels().with(List.of(), List.of(deny)));
         assertEquals("r3 into r4", target(3));
         scenario.cluster.labels(scenario.cluster.labels().with(List.of("r"), List.of()));
-        scenario.rule(Rule.of("pd", "z", Rule.Role.LEARNER, 1).over(span("x", "z")));
+        scenario.rule(Rule.of("pd", "z", Rule.Role.LEARNER, 1).withSpan(span("x", "z")));
         assertEquals("r3 into r2", target(3));
     }
 
     /** Cases M10 and M11. */
     @Test
-    void whatWasSplitStaysForAnHour() {
+    void splitRegionIsNotMergedForAnHour() {
         put(4, "x", "", "1,2,4*", 1);
         scenario.with(Setting.SPLIT_MERGE_INTERVAL, HOUR);
         assertEquals("none", target(3));

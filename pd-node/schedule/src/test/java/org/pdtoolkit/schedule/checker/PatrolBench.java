@@ -88,7 +88,7 @@ public final class PatrolBench {
     private void rounds(String what, boolean remembering) {
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         if (!remembering) {
-            patrol.check().fine().forgetful();
+            patrol.check().fitCache().disable();
         }
         for (int i = 1; i <= 4; i++) {
             round(patrol, what + ", round " + i);
@@ -98,7 +98,7 @@ public final class PatrolBench {
     private void round(Patrol patrol, String what) {
         long[] nanos = new long[1_000_000];
         int ticks = 0;
-        int fits = patrol.check().fits();
+        int fits = patrol.check().fitCount();
         for (int looked = 0; looked < regions; ticks++) {
             cluster.now(cluster.now() + 10);
             cluster.stores().all().forEach(s -> s.heartbeat(s.stats(), cluster.now()));
@@ -115,7 +115,7 @@ public final class PatrolBench {
                         Arrays.stream(nanos, 0, ticks).sum() / 1_000_000,
                         ticks,
                         nanos[ticks * 99 / 100] / 1_000,
-                        patrol.check().fits() - fits));
+                        patrol.check().fitCount() - fits));
     }
 
     /**

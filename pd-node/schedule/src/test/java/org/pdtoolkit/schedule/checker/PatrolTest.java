@@ -63,23 +63,23 @@ class PatrolTest {
     }
 
     @Test
-    void everyRegionHasItsTurn() {
+    void checksEveryRegion() {
         put(1, 301, "1*,2,3");
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         assertEquals(300, ticks(patrol, 3));
         assertEquals(30, patrol.lastRoundMillis());
-        assertEquals(300, patrol.check().fits());
+        assertEquals(300, patrol.check().fitCount());
         assertEquals(600, ticks(patrol, 6));
-        assertEquals(300, patrol.check().fits(), "all were fine");
+        assertEquals(300, patrol.check().fitCount(), "all were fine");
         assertEquals(0, patrol.tick(Trail.SILENT, () -> false), "the interval is not over");
     }
 
     @Test
-    void oneThatIsSlowGoesOnWhereItStopped() {
+    void interruptedScanResumesWhereItStopped() {
         put(1, 201, "1*,2,3");
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         assertEquals(200, ticks(patrol, 200, () -> true));
-        assertEquals(200, patrol.check().fits(), "each of them once");
+        assertEquals(200, patrol.check().fitCount(), "each of them once");
     }
 
     /** Unistore cannot split at a key, and every cluster has a label for its default keyspace. */
@@ -109,7 +109,7 @@ class PatrolTest {
     }
 
     @Test
-    void whatARegionNeedsIsOrdered() {
+    void submitsOperatorsThatARegionNeeds() {
         put(1, 3, "1*,2,3");
         put(3, 4, "1*,2");
         Operators operators = new Operators(cluster);
@@ -117,9 +117,9 @@ class PatrolTest {
         ticks(patrol, 1);
         assertEquals("add-rule-peer", operators.get(3).description());
         assertNull(operators.get(1));
-        int fits = patrol.check().fits();
+        int fits = patrol.check().fitCount();
         ticks(patrol, 5);
-        assertEquals(fits, patrol.check().fits(), "a region with an operator is left alone");
+        assertEquals(fits, patrol.check().fitCount(), "a region with an operator is left alone");
     }
 
     @ParameterizedTest
@@ -152,7 +152,7 @@ class PatrolTest {
     }
 
     @Test
-    void afterFiveMinutesWhatIsKnownMustDo() {
+    void startsAfterFiveMinutesWithoutEnoughHeartbeats() {
         cluster.regions().put(region(1, "1*,2,3").toBuilder().reported(false).build());
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         assertEquals(0, ticks(patrol, 1));
@@ -161,7 +161,7 @@ class PatrolTest {
     }
 
     @Test
-    void haltedSchedulingLooksAtNothing() {
+    void haltedSchedulingChecksNoRegion() {
         put(1, 10, "1*,2");
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         scenario.with(Setting.HALT_SCHEDULING, true);
@@ -178,7 +178,7 @@ class PatrolTest {
     }
 
     @Test
-    void anOperatorIsAReasonToDoNothingElse() {
+    void skipsRegionWithRunningOperator() {
         put(1, 2, "1*,2");
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
         Region region = cluster.regions().get(1);
@@ -191,24 +191,24 @@ class PatrolTest {
     void aTickIsBoundedHoweverMuchThereIsToDo() {
         put(1, 3_000, "1*,2,3");
         Patrol patrol = new Patrol(cluster, new Operators(cluster));
-        patrol.check().fine().forgetful();
+        patrol.check().fitCache().disable();
         patrol.changed(KeySpan.ALL);
         for (int i = 0; i < 50; i++) {
-            int before = patrol.check().fits();
+            int before = patrol.check().fitCount();
             ticks(patrol, 1);
-            assertTrue(patrol.check().fits() - before <= 256 + 128 + 32);
+            assertTrue(patrol.check().fitCount() - before <= 256 + 128 + 32);
         }
         assertTrue(patrol.lastRoundMillis() > 0, "the walk goes on while others wait");
     }
 
     @Test
-    void regionsWhoseRulesHaveChangedComeBeforeTheirTurn() {
+    void regionsWithChangedRulesAreCheckedEarly() {
         put(1, 2_001, "1*,2,3");
         Operators operators = new Operators(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         ticks(patrol, 1);
         KeySpan last = region(2_000, "1*").span();
-        Rule two = Rule.of("pd", "two", Rule.Role.VOTER, 2).ordered(1, true).over(last);
+        Rule two = Rule.of("pd", "two", Rule.Role.VOTER, 2).withOrder(1, true).withSpan(last);
         scenario.rule(two);
         ticks(patrol, 2);
         assertNotNull(operators.get(2_000));
@@ -216,7 +216,7 @@ class PatrolTest {
     }
 
     @Test
-    void aRegionIsLookedAtAgainWhenItsStoreHasRoom() {
+    void regionIsRecheckedWhenItsStoreHasRoom() {
         put(1, 2, "1*,2");
         scenario.store("3/busy");
         Operators operators = new Operators(cluster);
@@ -224,18 +224,18 @@ class PatrolTest {
         put(2, 2_000, "1*,2,3");
         ticks(patrol, 20);
         assertNull(operators.get(1));
-        assertTrue(patrol.check().pending().isSoon(1));
+        assertTrue(patrol.check().pending().isQueued(1));
         scenario.store("3");
         ticks(patrol, 1);
         assertNotNull(operators.get(1));
-        assertFalse(patrol.check().pending().isSoon(1));
+        assertFalse(patrol.check().pending().isQueued(1));
     }
 
     @Test
     void pendingRegionsTakeTurnsAndAreForgottenAfterThreeMinutes() {
         PendingRegions pending = new PendingRegions(cluster);
         for (long id = 1; id <= 5; id++) {
-            pending.soon(id);
+            pending.recheckSoon(id);
         }
         assertEquals(List.of(1L, 2L), pending.next(2));
         assertEquals(List.of(3L, 4L, 5L, 1L), pending.next(4));

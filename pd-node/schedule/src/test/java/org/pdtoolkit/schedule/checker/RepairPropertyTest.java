@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.Trail;
@@ -79,7 +79,7 @@ class RepairPropertyTest {
         }
         Operators operators = new Operators(cluster);
         Patrol patrol = new Patrol(cluster, operators);
-        ObedientStores stores = new ObedientStores(cluster, operators);
+        FakeStores stores = new FakeStores(cluster, operators);
         String run = rules + ", seed " + seed;
         int seen = 0;
         for (int quiet = 0, all = 0; quiet < QUIET; quiet++, all++) {
@@ -91,11 +91,11 @@ class RepairPropertyTest {
             }
             patrol.tick(Trail.SILENT, () -> false);
             operators.tick();
-            stores.obey();
+            stores.executeCommands();
             quiet = stores.commands() == seen ? quiet : 0;
             seen = stores.commands();
         }
-        for (Region region : cluster.regions().part(null, REGIONS)) {
+        for (Region region : cluster.regions().page(null, REGIONS)) {
             assertTrue(
                     Replicas.fullyReplicated(cluster, region),
                     () -> run + ", " + state(region, cluster) + ": " + reasons(patrol, region));

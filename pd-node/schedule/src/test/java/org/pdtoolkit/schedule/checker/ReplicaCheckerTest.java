@@ -39,7 +39,7 @@ class ReplicaCheckerTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = CASES)
     void aRegionKeepsItsReplicas(String id, String stores, long max, String peers, String done) {
-        assertEquals(done, scenario(stores).with(Setting.MAX_REPLICAS, max).answer(peers));
+        assertEquals(done, scenario(stores).with(Setting.MAX_REPLICAS, max).nextOperator(peers));
     }
 
     /** Case R2. */
@@ -68,16 +68,16 @@ class ReplicaCheckerTest {
                         0,
                         0);
         store.heartbeat(receiving, scenario.cluster.now());
-        assertEquals("make-up-replica HIGH AL3 PL3", scenario.answer("1*,2"));
+        assertEquals("make-up-replica HIGH AL3 PL3", scenario.nextOperator("1*,2"));
     }
 
     /** Case R3. */
     @Test
     void eachRepairCanBeSwitchedOff() {
         Scenario scenario = scenario("1 2 3 4").with(Setting.ENABLE_MAKE_UP_REPLICA, false);
-        assertEquals("none", scenario.answer("1*,2"));
+        assertEquals("none", scenario.nextOperator("1*,2"));
         scenario.with(Setting.ENABLE_REMOVE_EXTRA_REPLICA, false);
-        assertEquals("none", scenario.answer("1*,2,3,4"));
+        assertEquals("none", scenario.nextOperator("1*,2,3,4"));
     }
 
     /** Case R6. */
@@ -86,7 +86,8 @@ class ReplicaCheckerTest {
         Scenario scenario =
                 scenario("1/removing 2z2 3 4")
                         .with(Setting.REJECT_LEADER_LABELS, List.of("zone=z2"));
-        assertEquals("replace-offline-replica HIGH TL1>3 AL4 PL4 RP1", scenario.answer("1*,2,3"));
+        assertEquals(
+                "replace-offline-replica HIGH TL1>3 AL4 PL4 RP1", scenario.nextOperator("1*,2,3"));
     }
 
     /** Case R10. */
@@ -95,11 +96,11 @@ class ReplicaCheckerTest {
         Scenario scenario =
                 scenario("1z1 2z1 3z2 4z3/down 5z3").with(Setting.LOCATION_LABELS, List.of("zone"));
         String done = "replace-down-replica HIGH ";
-        assertEquals(done + "AL5 PL5 RP4", scenario.answer("1*,3,4d"));
+        assertEquals(done + "AL5 PL5 RP4", scenario.nextOperator("1*,3,4d"));
         scenario.store("5z3/down");
-        assertEquals(done + "AL2 PL2 RP4", scenario.answer("1*,3,4d"));
+        assertEquals(done + "AL2 PL2 RP4", scenario.nextOperator("1*,3,4d"));
         scenario.with(Setting.ISOLATION_LEVEL, "zone");
-        assertEquals("none", scenario.answer("1*,3,4d"));
+        assertEquals("none", scenario.nextOperator("1*,3,4d"));
     }
 
     /** Case R12. */
@@ -108,9 +109,9 @@ class ReplicaCheckerTest {
         Scenario scenario =
                 scenario("1z1r1h1:9 2z1r1h1:8 3z1r1h1:5 4z1r1h1:4 5z1r1h2 6z1r2h1 7z2r1h1")
                         .with(Setting.LOCATION_LABELS, List.of("zone", "rack", "host"));
-        assertEquals("move-to-better-location AL6 PL6 TL1>2 RP1", scenario.answer("1*,2,7"));
+        assertEquals("move-to-better-location AL6 PL6 TL1>2 RP1", scenario.nextOperator("1*,2,7"));
         scenario.with(Setting.ENABLE_LOCATION_REPLACEMENT, false);
-        assertEquals("none", scenario.answer("1*,2,7"));
+        assertEquals("none", scenario.nextOperator("1*,2,7"));
     }
 
     /** Case R13. */
@@ -118,8 +119,8 @@ class ReplicaCheckerTest {
     void aRegionWaitsForTheBestPlace() {
         Scenario scenario =
                 scenario("1z1 2z2 3z2 4z3/busy").with(Setting.LOCATION_LABELS, List.of("zone"));
-        assertEquals("none", scenario.answer("1*,2"));
-        assertTrue(scenario.check().pending().isSoon(1));
+        assertEquals("none", scenario.nextOperator("1*,2"));
+        assertTrue(scenario.check().pending().isQueued(1));
         assertFalse(scenario.check().waitsForStores(1));
     }
 }

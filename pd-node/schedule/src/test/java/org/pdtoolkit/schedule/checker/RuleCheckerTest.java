@@ -62,14 +62,14 @@ class RuleCheckerTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = THREE_VOTERS)
     void aRegionKeepsThreeVoters(String id, String stores, String peers, String done) {
-        assertEquals(done, scenario(stores, "3").answer(peers));
+        assertEquals(done, scenario(stores, "3").nextOperator(peers));
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = OTHER_RULES)
     void aRegionGetsWhatItsRulesAskFor(
             String id, String stores, String rules, String peers, String done) {
-        assertEquals(done, scenario(stores, rules).answer(peers));
+        assertEquals(done, scenario(stores, rules).nextOperator(peers));
     }
 
     /** Case U15. */
@@ -77,7 +77,7 @@ class RuleCheckerTest {
     void peersMoveApart() {
         assertEquals(
                 "move-to-better-location AL4 PL4 TL1>2 RP1",
-                scenario("1h1:9 2h1 3h2 4h3", "3 /host").answer("1*,2,3"));
+                scenario("1h1:9 2h1 3h2 4h3", "3 /host").nextOperator("1*,2,3"));
     }
 
     /** Cases U23 and U24: both rules match the three stores of type t1. */
@@ -85,20 +85,22 @@ class RuleCheckerTest {
     void aPeerMakesRoomWhereOnlyOtherRulesCanBeServed() {
         Scenario scenario = scenario("1t1 2t1 3t1 4", "3; 3 learner [t1]");
         assertEquals(
-                "replace-rule-swap-fit-peer HIGH AL4 PL4 TL1>2 RP1", scenario.answer("1*,2,3"));
-        assertEquals("add-rule-peer HIGH AL1", scenario.answer("2,3*,4"));
+                "replace-rule-swap-fit-peer HIGH AL4 PL4 TL1>2 RP1",
+                scenario.nextOperator("1*,2,3"));
+        assertEquals("add-rule-peer HIGH AL1", scenario.nextOperator("2,3*,4"));
     }
 
     /**
      * Case U19: queries wait for the TiFlash replica, but not for the store that is being removed.
      */
     @Test
-    void aTiFlashReplicaComesBeforeAStoreThatIsLeft() {
+    void addsTiFlashReplicaBeforeReplacingOfflinePeer() {
         Scenario scenario =
                 scenario("1 2/removing 3 4/tiflash 5", "3; 1 learner [tiflash]")
                         .with(Setting.ENABLE_WITNESS, false);
-        assertEquals("add-rule-peer HIGH AL4", scenario.answer("1*,2,3"));
-        assertEquals("replace-rule-offline-peer HIGH AL5 PL5 RP2", scenario.answer("1*,2,3,4L"));
+        assertEquals("add-rule-peer HIGH AL4", scenario.nextOperator("1*,2,3"));
+        assertEquals(
+                "replace-rule-offline-peer HIGH AL5 PL5 RP2", scenario.nextOperator("1*,2,3,4L"));
     }
 
     /** Cases U17 and U18. */
@@ -108,38 +110,39 @@ class RuleCheckerTest {
                 scenario("1 2 3/down 4", "3").with(Setting.ENABLE_JOINT_CONSENSUS, true);
         assertEquals(
                 "replace-down-peer-with-orphan-peer ENTER{+4 -3} LEAVE RP3",
-                scenario.answer("1*,2,3dp,4L"));
-        assertEquals("none", scenario.store("3").answer("1*,2,3p,4L"));
+                scenario.nextOperator("1*,2,3dp,4L"));
+        assertEquals("none", scenario.store("3").nextOperator("1*,2,3p,4L"));
     }
 
     @Test
-    void anOrphanSavesCopyingWhatLeavesItsStore() {
+    void orphanReplacesOfflinePeerWithoutCopying() {
         Scenario scenario = scenario("1 2 3/removing 4 5", "3");
-        assertEquals("replace-down-peer-with-orphan-peer PL4 RP3", scenario.answer("1*,2,3,4L"));
-        assertEquals("remove-replaced-orphan-peer RP3", scenario.answer("1*,2,3,4"));
-        assertEquals("remove-orphan-peer RP3", scenario("1 2 3 4", "2").answer("1*,2,3"));
+        assertEquals(
+                "replace-down-peer-with-orphan-peer PL4 RP3", scenario.nextOperator("1*,2,3,4L"));
+        assertEquals("remove-replaced-orphan-peer RP3", scenario.nextOperator("1*,2,3,4"));
+        assertEquals("remove-orphan-peer RP3", scenario("1 2 3 4", "2").nextOperator("1*,2,3"));
     }
 
     /** Removing the healthy voter would leave two voters, one of them dead. */
     @Test
     void aHealthyVoterIsNeverRemovedWhileItIsNeeded() {
         Scenario scenario = scenario("1z1 2z1 3z1 9z3/down 5z2", "1 [z1]; 2 [z2+z3]");
-        assertEquals("add-rule-peer HIGH AL5 PL5", scenario.answer("1*,2L,3,9d"));
+        assertEquals("add-rule-peer HIGH AL5 PL5", scenario.nextOperator("1*,2L,3,9d"));
     }
 
     /** Case U20. */
     @Test
     void aRegionWaitsForAStoreThatFits() {
         Scenario scenario = scenario("1 2", "3");
-        assertEquals("none", scenario.answer("1*,2"));
+        assertEquals("none", scenario.nextOperator("1*,2"));
         assertTrue(scenario.check().waitsForStores(1));
-        assertEquals("add-rule-peer HIGH AL3 PL3", scenario.store("3").answer("1*,2"));
+        assertEquals("add-rule-peer HIGH AL3 PL3", scenario.store("3").nextOperator("1*,2"));
         assertFalse(scenario.check().waitsForStores(1));
     }
 
     /** Case U21, for every choice of leader and of two disconnected stores out of five. */
     @Test
-    void surplusPeersOnStoresOutOfTouchGoFirst() {
+    void removesSurplusPeersOnDisconnectedStoresFirst() {
         for (int leader = 1; leader <= 5; leader++) {
             for (int lost = 0; lost < 25; lost++) {
                 int one = lost / 5 + 1;
@@ -176,11 +179,11 @@ class RuleCheckerTest {
     }
 
     @Test
-    void leadersOfAStoreThatIsLeftAreSpread() {
+    void spreadsLeadersOfARemovingStore() {
         Scenario scenario = scenario("1/removing 2 3 4 5", "3");
         Map<String, Integer> moves = new TreeMap<>();
         for (int id = 1; id <= 6; id++) {
-            String done = scenario.answer(Fixture.region(id, "1*,2,3"));
+            String done = scenario.nextOperator(Fixture.region(id, "1*,2,3"));
             String leader = done.replaceAll(".*-leader-peer .*(TL1>.).*", "$1");
             moves.merge(leader.replaceAll(" .*", ""), 1, Integer::sum);
         }

@@ -34,7 +34,7 @@ final class Scenario {
 
     final Cluster cluster = Fixture.cluster();
     final Map<Kind, Integer> running = new HashMap<>();
-    private RegionCheck check;
+    private CheckerController check;
     private long fillers = 1_000;
 
     Scenario(String stores) {
@@ -114,9 +114,11 @@ final class Scenario {
     }
 
     /** Returns the checker controller. It is created on first use, which sets PD's start time. */
-    RegionCheck check() {
+    CheckerController check() {
         if (check == null) {
-            check = new RegionCheck(cluster, kind -> running.getOrDefault(kind, 0), store -> 0);
+            check =
+                    new CheckerController(
+                            cluster, kind -> running.getOrDefault(kind, 0), store -> 0);
         }
         return check;
     }
@@ -125,12 +127,12 @@ final class Scenario {
      * Returns the region's next operator, such as {@code add-rule-peer HIGH AL3 PL3}, or {@code
      * none}.
      */
-    String answer(Region region) {
+    String nextOperator(Region region) {
         return text(check().check(region, (by, reason, regionId, storeId) -> {}));
     }
 
-    String answer(String peers) {
-        return answer(Fixture.region(1, peers));
+    String nextOperator(String peers) {
+        return nextOperator(Fixture.region(1, peers));
     }
 
     static String text(List<Operator> operators) {

@@ -147,10 +147,10 @@ class StoreFilterTest {
     void l1ThePermanentCheckIgnoresTemporaryStates() {
         apply("silent 5m");
         apply("no leaders");
-        assertNull(StoreFilter.checkLasting(cluster, store, Role.REGION_TARGET));
+        assertNull(StoreFilter.checkPermanent(cluster, store, Role.REGION_TARGET));
         assertEquals(
                 Reason.STORE_REJECT_LEADER,
-                StoreFilter.checkLasting(cluster, store, Role.LEADER_TARGET));
+                StoreFilter.checkPermanent(cluster, store, Role.LEADER_TARGET));
     }
 
     @Test

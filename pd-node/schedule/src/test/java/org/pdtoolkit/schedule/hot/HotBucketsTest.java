@@ -90,18 +90,18 @@ class HotBucketsTest {
     }
 
     @Test
-    void whatIsNotReportedForLongIsForgotten() {
+    void unreportedBucketsExpire() {
         assertFalse(buckets.inUse());
         report(7, "ac", "h", 1);
         assertTrue(buckets.inUse());
         now += 180_000;
-        buckets.tidy();
+        buckets.removeExpired();
         assertEquals("", hot());
         assertFalse(buckets.inUse());
     }
 
     @Test
-    void bordersHaveToFit() {
+    void rejectsWrongNumberOfBoundaries() {
         assertThrows(IllegalArgumentException.class, () -> report(7, "ac", "hh", 1));
         assertThrows(IllegalArgumentException.class, () -> report(7, "a", "", 1));
         assertEquals("", hot());

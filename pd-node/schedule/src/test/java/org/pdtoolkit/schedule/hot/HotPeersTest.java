@@ -60,7 +60,7 @@ class HotPeersTest {
                         0);
         Region report = region.toBuilder().flow(flow).build();
         cluster.regions().put(report);
-        hot.regionReported(report);
+        hot.onRegionHeartbeat(report);
     }
 
     private void wrote(Region region, long bytes) {
@@ -76,7 +76,7 @@ class HotPeersTest {
         List<PeerReads> reads = new ArrayList<>();
         bytes.forEach((region, rate) -> reads.add(new PeerReads(region, rate * 10, 0, 0, 0)));
         long all = bytes.values().stream().mapToLong(rate -> rate * 10).sum();
-        hot.storeReported(storeId, stats(0, all).with(new StoreReads(0, 0, reads)));
+        hot.onStoreHeartbeat(storeId, stats(0, all).with(new StoreReads(0, 0, reads)));
     }
 
     private static StoreStats stats(long written, long read) {
@@ -107,7 +107,7 @@ class HotPeersTest {
             # too short for a rate
             9000  | 0    | 0       | 2       | - - - -
             """)
-    void aPeerIsHotWhenAnythingIsWrittenMuch(
+    void peerIsHotIfAnyWriteDimensionIsHigh(
             long bytes, long keys, long queries, long seconds, String degrees) {
         wrote(put(1, "{1*,2,3}"), bytes, keys, queries, seconds);
         assertEquals(degrees, degrees(Traffic.WRITE, 1));
@@ -146,7 +146,7 @@ class HotPeersTest {
     }
 
     @Test
-    void whatAStoreNoLongerReportsCoolsDown() {
+    void unreportedPeerCoolsDown() {
         put(1, "{1*,2,3}");
         for (int i = 0; i < 20; i++) {
             read(1, Map.of(1L, 100 * KIB));
@@ -163,7 +163,7 @@ class HotPeersTest {
     }
 
     @Test
-    void aNewPeerGoesOnWhereAnotherWas() {
+    void newPeerInheritsStatistics() {
         Region region = put(1, "{1*,2,3}");
         for (int i = 0; i < 5; i++) {
             wrote(region, 2 * KIB);
@@ -175,7 +175,7 @@ class HotPeersTest {
     }
 
     @Test
-    void afterTheLeaderMovedItsFirstReportDoesNotCountAndThePeersRest() {
+    void leaderTransferSkipsFirstHeartbeatAndStartsCooldown() {
         Region region = put(1, "{1*,2,3}");
         for (int i = 0; i < 5; i++) {
             wrote(region, 2 * KIB);
@@ -188,9 +188,9 @@ class HotPeersTest {
         assertFalse(hot.peer(Traffic.WRITE, 1, 1).leads());
         wrote(moved, 2 * KIB);
         wrote(moved, 2 * KIB);
-        assertTrue(leader.resting(cluster.now(), 3));
+        assertTrue(leader.inTransferCooldown(cluster.now(), 3));
         wrote(moved, 2 * KIB);
-        assertFalse(leader.resting(cluster.now(), 3));
+        assertFalse(leader.inTransferCooldown(cluster.now(), 3));
     }
 
     @Test
@@ -212,9 +212,9 @@ class HotPeersTest {
         for (int i = 1; i <= 5_000; i++) {
             Region region = put(i, "{1*}");
             RegionFlow flow = new RegionFlow(10, 1, 60 * (2_000L + i), 0, 0, 0, 0, 0, 60);
-            hot.regionReported(region.toBuilder().flow(flow).build());
+            hot.onRegionHeartbeat(region.toBuilder().flow(flow).build());
         }
-        hot.storeReported(1, stats(0, 0));
+        hot.onStoreHeartbeat(1, stats(0, 0));
         long kept = 0;
         for (int i = 1; i <= 5_000; i++) {
             kept += hot.peer(Traffic.WRITE, i, 1) == null ? 0 : 1;
@@ -225,13 +225,13 @@ class HotPeersTest {
     }
 
     @Test
-    void whatIsNotReportedForLongIsForgottenAndSoAreRemovedStores() {
+    void dropsExpiredPeersAndRemovedStores() {
         wrote(put(1, "{1*,2,3}"), 2 * KIB);
         Region other = put(2, "{1*,2,3}");
         wrote(other, 2 * KIB);
         cluster.stores().get(3).info(cluster.stores().get(3).info().in(NodeState.REMOVED));
         cluster.now(cluster.now() + 120_000);
-        hot.storeReported(1, stats(0, 0));
+        hot.onStoreHeartbeat(1, stats(0, 0));
         assertEquals("- - - -", degrees(Traffic.WRITE, 1));
         assertEquals("1 1 - -", degrees(Traffic.WRITE, 2));
         assertEquals(3, hot.asPeers(Traffic.WRITE).size());
@@ -257,7 +257,7 @@ class HotPeersTest {
             READ    | false   | tiflash         | false  | 0 0
             WRITE   | false   | tiflash_compute | false  | none
             """)
-    void whatAStoreCarriesDependsOnWhatIsLookedAt(
+    void storeLoadDependsOnTheKindOfLoad(
             Traffic traffic, boolean leaders, String engine, boolean paused, String expected) {
         Fixture.store(cluster, 1, engine == null ? Map.of() : Map.of("engine", engine));
         if (paused) {
@@ -266,7 +266,7 @@ class HotPeersTest {
         Region region = put(1, "{1*}");
         for (int i = 0; i < 3; i++) {
             wrote(region, 4 * KIB);
-            hot.storeReported(1, stats(1_000, 2_000));
+            hot.onStoreHeartbeat(1, stats(1_000, 2_000));
         }
         String found =
                 (leaders ? hot.asLeaders(traffic) : hot.asPeers(traffic))

@@ -158,8 +158,8 @@ class OperatorBuilderTest {
     void placementRulesRestrictTheLeader() {
         LabelConstraint inZone2 = LabelConstraint.in("zone", "z2");
         LabelConstraint inZone1 = LabelConstraint.in("zone", "z1");
-        Rule leader = Rule.of("pd", "default", Rule.Role.LEADER, 1).on(inZone2);
-        Rule follower = Rule.of("pd", "near", Rule.Role.FOLLOWER, 2).on(inZone1);
+        Rule leader = Rule.of("pd", "default", Rule.Role.LEADER, 1).withConstraints(inZone2);
+        Rule follower = Rule.of("pd", "near", Rule.Role.FOLLOWER, 2).withConstraints(inZone1);
         cluster.rules(cluster.rules().change().set(leader).set(follower).done(0));
         Region region = region("{1*,2,8}");
         assertEquals("TL1>8", StepNotation.of(Orders.transferLeader(cluster, region, "x", 8)));
@@ -168,7 +168,7 @@ class OperatorBuilderTest {
         assertTrue(OperatorBuilder.mayLead(cluster, region, region.peerOn(8)));
         assertFalse(OperatorBuilder.mayLead(cluster, region, region.peerOn(2)));
         KeySpan end = new KeySpan(Bytes.utf8("m"), Bytes.EMPTY);
-        Rule half = Rule.of("pd", "half", Rule.Role.LEARNER, 1).over(end);
+        Rule half = Rule.of("pd", "half", Rule.Role.LEARNER, 1).withSpan(end);
         cluster.rules(cluster.rules().change().set(half).done(0));
         refused("", "no placement rule", () -> builder("{1*,2,8}"));
     }

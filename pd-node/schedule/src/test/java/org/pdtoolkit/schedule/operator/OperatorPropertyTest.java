@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.PlayedRegion;
+import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Operator.Status;
@@ -41,7 +41,7 @@ class OperatorPropertyTest {
         private final List<Sent> underWay = new ArrayList<>();
         private final String name;
         private final long dead;
-        private PlayedRegion region;
+        private SimulatedRegion region;
         private Region known;
 
         Run(long seed, boolean joint, boolean disturbed) {
@@ -86,7 +86,7 @@ class OperatorPropertyTest {
         }
 
         private void begin(String peers) {
-            region = new PlayedRegion(Fixture.region(1, peers), this::alive);
+            region = new SimulatedRegion(Fixture.region(1, peers), this::alive);
             report();
         }
 
@@ -134,7 +134,7 @@ class OperatorPropertyTest {
                     underWay.remove(sent);
                     boolean before = region.quorum(now);
                     long copied = now + random.nextInt(60) * SECOND;
-                    region.obey(sent.command(), now, copied);
+                    region.execute(sent.command(), now, copied);
                     assertTrue(
                             !before || region.quorum(now),
                             () -> name + " has no quorum after " + sent.command().action());

@@ -64,7 +64,7 @@ class StepTest {
         Region region = Fixture.region(1, peers);
         assertEquals(finished, step.finished(region), id);
         assertEquals(growth, step.confVerGrowth(region), id);
-        assertEquals(hopeless, step.hopeless(cluster, region) != null, id);
+        assertEquals(hopeless, step.staleReason(cluster, region) != null, id);
     }
 
     @Test
@@ -74,11 +74,11 @@ class StepTest {
         Region waiting = Fixture.region(1, "{1*,4Lp}");
         assertEquals(1, add.confVerGrowth(waiting), "S9");
         assertNull(add.command(waiting, true), "S9");
-        assertNull(add.hopeless(cluster, waiting), "S9");
+        assertNull(add.staleReason(cluster, waiting), "S9");
         assertEquals(false, add.finished(waiting));
         assertTrue(add.finished(Fixture.region(1, "{1*,4L}")));
         Step another = new AddLearner(Peer.learner(5, 4), 1, false);
-        assertNotNull(another.hopeless(cluster, waiting));
+        assertNotNull(another.staleReason(cluster, waiting));
     }
 
     @Test
@@ -86,11 +86,11 @@ class StepTest {
         Fixture.stores(cluster, 9);
         Region region = Fixture.region(1, "{1*,2,9}");
         Step step = new TransferLeader(1, 9, List.of());
-        assertNull(step.hopeless(cluster, region));
+        assertNull(step.staleReason(cluster, region));
         cluster.now(cluster.now() + cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME) + 1);
-        assertEquals("store 9 is down", step.hopeless(cluster, region), "S10");
+        assertEquals("store 9 is down", step.staleReason(cluster, region), "S10");
         Fixture.store(cluster, 2, Map.of());
-        assertNull(new TransferLeader(1, 9, List.of(2L, 9L)).hopeless(cluster, region));
+        assertNull(new TransferLeader(1, 9, List.of(2L, 9L)).staleReason(cluster, region));
     }
 
     @Test

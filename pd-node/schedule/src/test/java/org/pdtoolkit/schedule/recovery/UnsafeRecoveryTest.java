@@ -37,7 +37,7 @@ class UnsafeRecoveryTest {
 
     private final Cluster cluster = Fixture.cluster();
     private final UnsafeRecovery recovery = new UnsafeRecovery(cluster);
-    private final LostStores stores = new LostStores();
+    private final FakeRecoveryStores stores = new FakeRecoveryStores();
 
     @BeforeEach
     void fiveStores() {
@@ -82,7 +82,7 @@ class UnsafeRecoveryTest {
 
     /** Asserts that every key has a region and that every region has a live majority. */
     private void everythingServes() {
-        Survivors survivors = new Survivors(Set.of(4L, 5L), Set.of(1L, 2L, 3L), false);
+        StoreLiveness survivors = new StoreLiveness(Set.of(4L, 5L), Set.of(1L, 2L, 3L), false);
         Map<Bytes, Region> byStart = new TreeMap<>();
         for (PeerReport peer : stores.all()) {
             assertFalse(peer.forced(), "still led by force: " + peer);

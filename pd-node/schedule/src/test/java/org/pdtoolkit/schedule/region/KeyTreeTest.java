@@ -20,14 +20,14 @@ class KeyTreeTest {
         KeyTree tree = new KeyTree();
         TreeSet<Integer> model = new TreeSet<>();
         for (int number = 0; number < 2_000; number++) {
-            tree.put(new Place(key(number), number));
+            tree.put(new RegionStart(key(number), number));
             model.add(number);
         }
         for (int goal : new int[] {100, 1_500, 10, 800, 0}) {
             while (model.size() != goal) {
                 int number = chance.nextInt(2_000);
                 if (model.size() < goal) {
-                    tree.put(new Place(key(number), number));
+                    tree.put(new RegionStart(key(number), number));
                     model.add(number);
                 } else {
                     tree.remove(key(number));

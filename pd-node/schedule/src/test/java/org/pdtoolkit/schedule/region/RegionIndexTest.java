@@ -218,13 +218,13 @@ class RegionIndexTest {
         List<Region> walked = new ArrayList<>();
         Region last = null;
         while (walked.size() < all.size()) {
-            List<Region> part = index.part(last, 1 + random.nextInt(90));
+            List<Region> part = index.page(last, 1 + random.nextInt(90));
             walked.addAll(part);
             last = part.get(part.size() - 1);
             // The scan continues after that region even if it has been removed.
             index.remove(last.id());
         }
         assertEquals(all, walked);
-        assertEquals(List.of(), index.part(last, 9));
+        assertEquals(List.of(), index.page(last, 9));
     }
 }

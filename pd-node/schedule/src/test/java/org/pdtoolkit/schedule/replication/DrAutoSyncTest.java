@@ -109,8 +109,10 @@ class DrAutoSyncTest {
         }
         List<Rule> rules =
                 List.of(
-                        Rule.of("pd", "a", Rule.Role.VOTER, 3).on(LabelConstraint.in("zone", "z1")),
-                        Rule.of("pd", "b", Rule.Role.VOTER, 2).on(LabelConstraint.in("zone", "z2")),
+                        Rule.of("pd", "a", Rule.Role.VOTER, 3)
+                                .withConstraints(LabelConstraint.in("zone", "z1")),
+                        Rule.of("pd", "b", Rule.Role.VOTER, 2)
+                                .withConstraints(LabelConstraint.in("zone", "z2")),
                         Rule.of("pd", "c", Rule.Role.LEARNER, 9));
         assertEquals(
                 new DrOutlook(both, majority, ids(up)),

@@ -19,7 +19,7 @@ import org.pdtoolkit.schedule.region.Region;
 
 /** Checks that the work per region is bounded for any set of rules. */
 class FitBoundsTest {
-    private final Cluster cluster = Places.cluster();
+    private final Cluster cluster = LabeledStores.cluster();
 
     private Region region(int peers) {
         String stores =

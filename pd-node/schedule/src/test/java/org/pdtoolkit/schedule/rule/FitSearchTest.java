@@ -31,7 +31,7 @@ class FitSearchTest {
         "2 learner [tiflash] /zone"
     };
 
-    private final Cluster cluster = Places.cluster();
+    private final Cluster cluster = LabeledStores.cluster();
     private final List<Store> stores = List.copyOf(cluster.stores().all());
 
     private Region anyRegion(SplittableRandom random, int peers) {

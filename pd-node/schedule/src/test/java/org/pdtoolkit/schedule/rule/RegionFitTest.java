@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
 
 class RegionFitTest {
-    private final Cluster cluster = Places.cluster();
+    private final Cluster cluster = LabeledStores.cluster();
 
     private RegionFit fit(String region, String rules) {
         return RegionFit.of(cluster.stores(), RuleNotation.of(rules), Fixture.region(1, region));
@@ -94,7 +94,7 @@ class RegionFitTest {
                     """)
     void aStoreReplacesAPeerOnlyIfItFitsTheRule(
             String id, String peers, String rules, long from, long to, boolean may) {
-        assertEquals(may, fit(peers, rules).replace(from, cluster.stores().get(to)));
+        assertEquals(may, fit(peers, rules).canReplace(from, cluster.stores().get(to)));
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -126,7 +126,7 @@ class RegionFitTest {
 
     @Test
     void aLeaderNeverServesAsAWitness() {
-        Rule witness = Rule.of("pd", "w", Rule.Role.VOTER, 1).ofWitnesses();
+        Rule witness = Rule.of("pd", "w", Rule.Role.VOTER, 1).asWitness();
         List<Rule> rules = List.of(witness.spread(1, List.of("zone"), ""));
         RegionFit fit =
                 RegionFit.withWitnesses(

@@ -113,8 +113,8 @@ class RuleModelTest {
     private Rule anyRule(String group) {
         Rule.Role role = Rule.Role.values()[random.nextInt(4)];
         return Rule.of(group, "r" + random.nextInt(14), role, 1)
-                .ordered(random.nextInt(3), random.nextInt(4) == 0)
-                .over(random.nextInt(5) == 0 ? KeySpan.ALL : anySpan());
+                .withOrder(random.nextInt(3), random.nextInt(4) == 0)
+                .withSpan(random.nextInt(5) == 0 ? KeySpan.ALL : anySpan());
     }
 
     private static List<Rule> unversioned(List<Rule> rules) {

@@ -25,7 +25,7 @@ class RuleSetTest {
     }
 
     private static Rule rule(String group, String id, int index, boolean override) {
-        return Rule.of(group, id, Rule.Role.VOTER, 1).ordered(index, override);
+        return Rule.of(group, id, Rule.Role.VOTER, 1).withOrder(index, override);
     }
 
     private static String ids(List<Rule> rules) {
@@ -70,7 +70,7 @@ class RuleSetTest {
     /** Rule F20: no rule applies to a range that crosses a rule boundary. */
     @Test
     void rulesCutTheKeySpace() {
-        Rule inner = rule("pd", "inner", 1, true).over(span("a1", "a2"));
+        Rule inner = rule("pd", "inner", 1, true).withSpan(span("a1", "a2"));
         RuleSet rules = FRESH.change().set(inner).done(7);
         assertEquals("default", ids(rules.of(span("", "a1"))));
         assertEquals("inner", ids(rules.of(span("a1", "a2"))));
@@ -131,7 +131,7 @@ class RuleSetTest {
             Rule.Role role = Rule.Role.of(parts[2]).orElseThrow();
             change.set(
                     Rule.of("pd", rule, role, Integer.parseInt(parts[3]))
-                            .over(span(parts[0], parts[1])));
+                            .withSpan(span(parts[0], parts[1])));
         }
         RuleRefused refused = assertThrows(RuleRefused.class, () -> change.done(0));
         assertEquals(
@@ -147,7 +147,7 @@ class RuleSetTest {
         assertEquals(1_700, once.get("g", "r").createdSeconds());
         RuleSet same = once.change().set(once.get("g", "r")).done(1_800);
         assertSame(once.get("g", "r"), same.get("g", "r"));
-        RuleSet twice = once.change().set(added.ordered(4, false)).done(1_800);
+        RuleSet twice = once.change().set(added.withOrder(4, false)).done(1_800);
         assertEquals(1, twice.get("g", "r").version());
         assertEquals(1_700, twice.get("g", "r").createdSeconds());
     }
@@ -155,12 +155,12 @@ class RuleSetTest {
     @Test
     void theDefaultRuleFollowsTheReplicationSettings() {
         Settings five = Settings.STANDARD.with(Setting.MAX_REPLICAS, 5L);
-        RuleSet rules = FRESH.following(Settings.STANDARD, five);
+        RuleSet rules = FRESH.withReplicationSettings(Settings.STANDARD, five);
         assertEquals(5, rules.get("pd", "default").count());
         RuleSet own =
                 FRESH.change()
                         .set(rule("pd", "default", 0, false).spread(2, List.of(), ""))
                         .done(0);
-        assertSame(own, own.following(Settings.STANDARD, five));
+        assertSame(own, own.withReplicationSettings(Settings.STANDARD, five));
     }
 }

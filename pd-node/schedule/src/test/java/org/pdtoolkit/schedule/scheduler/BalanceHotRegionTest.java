@@ -29,7 +29,7 @@ class BalanceHotRegionTest {
     /** How long the workload must run before its regions are hot for both reads and writes. */
     private static final long WARM_UP_SECONDS = 360;
 
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
     private final Workload load = new Workload(crowd.cluster);
     private final Map<String, Object> config = new HashMap<>();
 
@@ -92,12 +92,12 @@ class BalanceHotRegionTest {
     }
 
     private static String round(BalanceHotRegion scheduler, HotKind kind) {
-        return text(scheduler.round(kind, Trail.SILENT));
+        return text(scheduler.schedule(kind, Trail.SILENT));
     }
 
     /** Case H4. */
     @Test
-    void whereOneMoveHelpsInOneDimensionOnlyTwoOppositeOnesAreTried() {
+    void triesRevertMoveIfSingleMoveImprovesOnlyOneDimension() {
         stores(true, "15/15 20/14 15/15 15/15 10/16");
         region(6, "{3*,2,4}", true, "3/1.8");
         region(7, "{1*,4,5}", true, "0.1/2");
@@ -153,7 +153,7 @@ class BalanceHotRegionTest {
             READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 4=paused | TL1>2
             READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 1=paused | none
             """)
-    void loadGoesWhereLittleIs(
+    void movesLoadToColdStores(
             HotKind kind,
             String version,
             String rates,
@@ -173,7 +173,7 @@ class BalanceHotRegionTest {
                 default -> crowd.state(id, "busy");
             }
         }
-        List<Operator> found = scheduler().round(kind, Trail.SILENT);
+        List<Operator> found = scheduler().schedule(kind, Trail.SILENT);
         assertEquals(expected, text(found).replace("r1 ", ""));
         for (Operator operator : found) {
             assertEquals(Priority.HIGH, operator.priority());
@@ -184,7 +184,7 @@ class BalanceHotRegionTest {
     }
 
     @Test
-    void leadersOfRegionsThatAreWrittenMuchSpread() {
+    void spreadsHotWriteLeaders() {
         stores(true, "10/10 10/10 10/10");
         for (long id = 1; id <= 4; id++) {
             region(id, "{1*,2,3}", true, "2/2");
@@ -242,7 +242,7 @@ class BalanceHotRegionTest {
         for (int i = 0; i < 3 && buckets; i++) {
             crowd.cluster.hot().buckets().reported(1, borders, amounts, 10_000);
         }
-        List<Operator> found = scheduler().round(kind, Trail.SILENT);
+        List<Operator> found = scheduler().schedule(kind, Trail.SILENT);
         String key = found.get(0).brief().replaceAll(".*keys \\[(.*)]", "$1");
         String text = text(found);
         assertEquals(
@@ -256,7 +256,7 @@ class BalanceHotRegionTest {
     }
 
     @Test
-    void regionsStayThatAreNotWellOrMustNotMove() {
+    void skipsUnhealthyAndUnmovableRegions() {
         stores(false, "20/20 10/10 10/10 2/2");
         region(1, "{1*,2,4}", false, "4/4");
         run(WARM_UP_SECONDS);
@@ -271,15 +271,15 @@ class BalanceHotRegionTest {
     }
 
     @Test
-    void asManyRunAsTheLimitAllows() {
+    void respectsScheduleLimit() {
         stores(false, "20/20 10/10 10/10 2/2");
         region(1, "{1*,2,4}", false, "4/4");
         run(WARM_UP_SECONDS);
         BalanceHotRegion scheduler = scheduler();
         crowd.set(Setting.HOT_REGION_SCHEDULE_LIMIT, 1L);
-        assertFalse(scheduler.limited());
-        crowd.operators.offer(scheduler.round(HotKind.READ_LEADER, Trail.SILENT));
-        assertTrue(scheduler.limited());
+        assertFalse(scheduler.limitReached());
+        crowd.operators.offer(scheduler.schedule(HotKind.READ_LEADER, Trail.SILENT));
+        assertTrue(scheduler.limitReached());
     }
 
     @Test
@@ -288,7 +288,7 @@ class BalanceHotRegionTest {
         RegionFlow cold = new RegionFlow(96, 1, 60 * 900, 60, 0, 0, 0, 0, 60);
         var region = Fixture.region(1, "{1*,2,3}").toBuilder().flow(cold).build();
         for (int i = 0; i < 1_000_000; i++) {
-            crowd.cluster.hot().regionReported(region);
+            crowd.cluster.hot().onRegionHeartbeat(region);
         }
         assertFalse(crowd.cluster.hot().hot(1));
     }

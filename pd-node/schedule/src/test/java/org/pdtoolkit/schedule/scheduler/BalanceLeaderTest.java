@@ -21,16 +21,16 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 class BalanceLeaderTest {
-    private static Crowd crowd(String leaders) {
+    private static SchedulerFixture crowd(String leaders) {
         int[] counts = Stream.of(leaders.split(" ")).mapToInt(Integer::parseInt).toArray();
-        return new Crowd()
+        return new SchedulerFixture()
                 .set(Setting.ENABLE_PLACEMENT_RULES, false)
                 .set(Setting.MAX_REPLICAS, 4L)
                 .set(Setting.TOLERANT_SIZE_RATIO, 2.5)
                 .leading(10, counts);
     }
 
-    private static Scheduler scheduler(Crowd crowd, Map<String, Object> config) {
+    private static Scheduler scheduler(SchedulerFixture crowd, Map<String, Object> config) {
         return new BalanceLeader(crowd.cluster, crowd.operators, config);
     }
 
@@ -54,9 +54,9 @@ class BalanceLeaderTest {
             # whatever the scores say, a store that is removed is emptied of leaders first
             -   | 1 9 9 9       | {1*,2,3,4} | 2.5   | 1=removing                     | TL1>4
             """)
-    void leadersGoWhereFewAre(
+    void transfersLeadersToStoresWithFewLeaders(
             String id, String others, String region, double ratio, String states, String expected) {
-        Crowd crowd = crowd(others).set(Setting.TOLERANT_SIZE_RATIO, ratio);
+        SchedulerFixture crowd = crowd(others).set(Setting.TOLERANT_SIZE_RATIO, ratio);
         crowd.put(Fixture.region(1, "a", "g", region), 10);
         for (String state : states == null ? new String[0] : states.split(" ")) {
             crowd.state(Long.parseLong(state.split("=")[0]), state.split("=")[1]);
@@ -68,7 +68,7 @@ class BalanceLeaderTest {
     @CsvSource({"up, 120, TL2>4", "disconnected, 120, none", "down, 120, none", "down, 140, TL2>4"})
     void whileAStoreIsAwayOnlyLargeDifferencesAreEvenedOut(
             String state, int leaders, String expected) {
-        Crowd crowd =
+        SchedulerFixture crowd =
                 crowd("1000 " + leaders + " 100 100")
                         .set(Setting.MAX_REPLICAS, 3L)
                         .set(Setting.TOLERANT_SIZE_RATIO, 0.0);
@@ -81,7 +81,7 @@ class BalanceLeaderTest {
 
     @Test
     void thePolicySaysWhetherLeadersOrTheirSizesAreEvenedOut_Lc() {
-        Crowd crowd = crowd("0 0 0 0").lead(1, 9, 1_100).leading(10, 0, 10, 10, 10);
+        SchedulerFixture crowd = crowd("0 0 0 0").lead(1, 9, 1_100).leading(10, 0, 10, 10, 10);
         crowd.put(Fixture.region(1, "a", "g", "{1*,2,3,4}"), 100);
         assertEquals("none", crowd.first(scheduler(crowd, Map.of())));
         crowd.set(Setting.LEADER_SCHEDULE_POLICY, "size");
@@ -90,14 +90,14 @@ class BalanceLeaderTest {
 
     @Test
     void weightsSayHowManyLeadersAStoreShouldHave_Le() {
-        Crowd crowd = weighted();
+        SchedulerFixture crowd = weighted();
         assertEquals("TL1>4", crowd.first(scheduler(crowd, Map.of())));
         crowd.lead(4, 20, 10);
         assertEquals("TL1>3", crowd.first(scheduler(crowd, Map.of())));
     }
 
-    private static Crowd weighted() {
-        Crowd crowd = crowd("9 10 10 10");
+    private static SchedulerFixture weighted() {
+        SchedulerFixture crowd = crowd("9 10 10 10");
         crowd.put(Fixture.region(1, "a", "g", "{1*,2,3,4}"), 10);
         crowd.store(1).weights(0.5, 1);
         crowd.store(2).weights(0.9, 1);
@@ -118,7 +118,7 @@ class BalanceLeaderTest {
             g     | ''  | none
             """)
     void onlyRegionsThatLieInTheRangesMove_Lf(String start, String end, String expected) {
-        Crowd crowd = weighted();
+        SchedulerFixture crowd = weighted();
         List<String> range = List.of(start, end);
         Map<String, Object> config = Map.of("ranges", Ranges.plain(Ranges.ofArguments(range)));
         assertEquals(expected, crowd.first(scheduler(crowd, config)));
@@ -135,7 +135,7 @@ class BalanceLeaderTest {
             a b              | TL1>2
             """)
     void leadersStayWherePlacementRulesWantThem_Lg(String hosts, String expected) {
-        Crowd crowd = new Crowd().set(Setting.TOLERANT_SIZE_RATIO, 2.5);
+        SchedulerFixture crowd = new SchedulerFixture().set(Setting.TOLERANT_SIZE_RATIO, 2.5);
         Fixture.store(crowd.cluster, 1, Map.of("host", "a"));
         Fixture.store(crowd.cluster, 2, Map.of("host", "b"));
         Fixture.store(crowd.cluster, 3, Map.of("host", "c"));
@@ -145,7 +145,7 @@ class BalanceLeaderTest {
                 crowd.cluster
                         .rules()
                         .change()
-                        .set(Rule.of("pd", "default", Rule.Role.LEADER, 1).on(leading))
+                        .set(Rule.of("pd", "default", Rule.Role.LEADER, 1).withConstraints(leading))
                         .set(Rule.of("pd", "others", Rule.Role.VOTER, 2))
                         .done(0));
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
@@ -154,11 +154,11 @@ class BalanceLeaderTest {
 
     @Test
     void aBatchSpreadsOverTheStoresAndUsesARegionOnce() {
-        Crowd crowd = crowd("0 0 0 0");
+        SchedulerFixture crowd = crowd("0 0 0 0");
         for (int i = 10; i < 50; i++) {
             crowd.put(Fixture.region(i, "a" + i, "a" + (i + 1), "{1*,2,3,4}"), 10);
         }
-        List<Operator> found = scheduler(crowd, Map.of("batch", 12L)).round(Trail.SILENT);
+        List<Operator> found = scheduler(crowd, Map.of("batch", 12L)).schedule(Trail.SILENT);
         Set<Long> regions = new HashSet<>();
         found.forEach(operator -> regions.add(operator.regionId()));
         assertEquals(12, regions.size());
@@ -170,12 +170,12 @@ class BalanceLeaderTest {
     }
 
     @Test
-    void standingsSayHowFarStoresAreFromAMove() {
-        Crowd crowd = crowd("14 10 10 10");
+    void scoresShowHowFarStoresAreFromAMove() {
+        SchedulerFixture crowd = crowd("14 10 10 10");
         crowd.store(2).weights(2, 1);
-        Map<Long, Standing> standings = scheduler(crowd, Map.of()).standings();
-        assertEquals(new Standing(14, 12, 16), standings.get(1L));
-        assertEquals(new Standing(5, 4, 6), standings.get(2L));
+        Map<Long, BalanceScore> standings = scheduler(crowd, Map.of()).storeScores();
+        assertEquals(new BalanceScore(14, 12, 16), standings.get(1L));
+        assertEquals(new BalanceScore(5, 4, 6), standings.get(2L));
     }
 
     @ParameterizedTest
@@ -189,18 +189,18 @@ class BalanceLeaderTest {
             100   | Config is updated.
             4     | Config is the same with origin, so do nothing.
             """)
-    void anotherBatchIsTakenOver(long batch, String answer) {
-        Scheduler scheduler = scheduler(new Crowd(), Map.of());
-        Scheduler.Change change = scheduler.changed(Map.of("batch", batch));
-        assertEquals(answer, change.answer());
+    void appliesNewBatchSize(long batch, String answer) {
+        Scheduler scheduler = scheduler(new SchedulerFixture(), Map.of());
+        Scheduler.ConfigUpdate change = scheduler.updatedConfig(Map.of("batch", batch));
+        assertEquals(answer, change.message());
         assertEquals(4L, scheduler.config().get("batch"), "not yet");
-        scheduler.become(change.config());
+        scheduler.applyConfig(change.config());
         assertEquals(batch, scheduler.config().get("batch"));
     }
 
     @Test
     void badSettingsAreRefusedAndChangeNothing_Lh() {
-        Scheduler scheduler = scheduler(new Crowd(), Map.of());
+        Scheduler scheduler = scheduler(new SchedulerFixture(), Map.of());
         refused(
                 scheduler,
                 "batch",
@@ -223,7 +223,7 @@ class BalanceLeaderTest {
             Scheduler scheduler, String name, Object value, Problem problem, String text) {
         Map<String, Object> input = Map.of(name, value);
         SchedulerRefused refused =
-                assertThrows(SchedulerRefused.class, () -> scheduler.changed(input));
+                assertThrows(SchedulerRefused.class, () -> scheduler.updatedConfig(input));
         assertEquals(problem, refused.problem());
         assertEquals(text, refused.getMessage());
     }

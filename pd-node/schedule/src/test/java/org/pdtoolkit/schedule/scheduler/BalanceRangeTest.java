@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
@@ -24,7 +24,7 @@ class BalanceRangeTest {
     private static final long CREATED = 1_700_000_000_000L;
     private static final KeySpan RANGE = new KeySpan(Bytes.utf8("a"), Bytes.utf8("b"));
 
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
     private BalanceRange scheduler;
 
     @BeforeEach
@@ -59,15 +59,15 @@ class BalanceRangeTest {
     void aRangeIsSpreadOverAllStoresAndThenTheJobEnds(String rule, int least, int most) {
         start(rule, "30m");
         assertEquals("pending", job(0).get("status"));
-        ObedientStores stores = new ObedientStores(crowd.cluster, crowd.operators);
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
         for (int i = 0; i < 2_000 && !"finished".equals(job(0).get("status")); i++) {
             crowd.cluster.now(crowd.cluster.now() + 10);
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 assertEquals("balance-range-scheduler", operator.description());
                 assertTrue(operator.kinds().contains(Kind.RANGE));
                 crowd.operators.offer(operator);
             }
-            stores.obey();
+            stores.executeCommands();
         }
         assertEquals("finished", job(0).get("status"));
         assertEquals(0, stores.comebacks());
@@ -80,11 +80,11 @@ class BalanceRangeTest {
     }
 
     @Test
-    void theUsualBalanceLeavesTheRangeOutUntilTheJobEnds() {
+    void otherBalancersSkipTheRangeUntilTheJobEnds() {
         start("leader-scatter", "1m");
         List<KeySpan> all = List.of(KeySpan.ALL);
         assertEquals(all, crowd.cluster.unreserved(all));
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals(
                 List.of(
                         new KeySpan(Bytes.EMPTY, RANGE.start()),
@@ -92,7 +92,7 @@ class BalanceRangeTest {
                 crowd.cluster.unreserved(all));
         assertEquals(List.of(), crowd.cluster.unreserved(List.of(RANGE)));
         crowd.cluster.now(crowd.cluster.now() + 60_001);
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals("finished", job(0).get("status"));
         assertEquals(all, crowd.cluster.unreserved(all));
     }
@@ -101,9 +101,9 @@ class BalanceRangeTest {
     void jobsRunOneAfterTheOtherAndOutliveTheLeader() {
         start("leader-scatter", "1h30m");
         Map<String, Object> second = input("engine", "tikv");
-        scheduler.become(scheduler.withJob(second, List.of("c", "d")).config());
+        scheduler.applyConfig(scheduler.withJob(second, List.of("c", "d")).config());
         assertEquals(2, ((List<?>) scheduler.shown()).size());
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals("running", job(0).get("status"));
         assertEquals("pending", job(1).get("status"));
         assertEquals(5_400_000_000_000L, job(0).get("timeout"));
@@ -112,15 +112,15 @@ class BalanceRangeTest {
         Map<String, Object> kept = scheduler.config();
         scheduler = new BalanceRange(crowd.cluster, crowd.operators, kept);
         assertEquals(kept, scheduler.config());
-        scheduler.become(scheduler.withoutJob(0).config());
+        scheduler.applyConfig(scheduler.withoutJob(0).config());
         assertEquals("cancelled", job(0).get("status"));
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals("running", job(1).get("status"));
         assertThrows(SchedulerRefused.class, () -> scheduler.withoutJob(0), "it has ended");
         assertThrows(SchedulerRefused.class, () -> scheduler.withoutJob(7), "there is none");
 
         crowd.cluster.now(crowd.cluster.now() + 8 * 24 * 3_600_000L);
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals(1, ((List<?>) scheduler.shown()).size(), "an old one is forgotten");
     }
 
@@ -145,7 +145,7 @@ class BalanceRangeTest {
                 "timeout | soon  | timeout:soon is invalid",
                 "timeout | -1m   | timeout must be positive"
             })
-    void aJobThatMakesNoSenseIsRefused(String name, String value, String text) {
+    void rejectsInvalidJob(String name, String value, String text) {
         start("leader-scatter", "30m");
         SchedulerRefused refused =
                 assertThrows(

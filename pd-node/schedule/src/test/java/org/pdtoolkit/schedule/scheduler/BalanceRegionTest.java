@@ -25,20 +25,20 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class BalanceRegionTest {
-    private static Crowd crowd(String regions) {
+    private static SchedulerFixture crowd(String regions) {
         int[] counts = Stream.of(regions.split(" ")).mapToInt(Integer::parseInt).toArray();
-        return new Crowd()
+        return new SchedulerFixture()
                 .set(Setting.ENABLE_PLACEMENT_RULES, false)
                 .set(Setting.MAX_REPLICAS, 1L)
                 .leading(10, counts);
     }
 
-    private static Scheduler scheduler(Crowd crowd) {
+    private static Scheduler scheduler(SchedulerFixture crowd) {
         return new BalanceRegion(crowd.cluster, crowd.operators, Map.of());
     }
 
     /** Returns the source and target store of the move, taken from the operator's brief. */
-    private static String move(Crowd crowd) {
+    private static String move(SchedulerFixture crowd) {
         List<Operator> found = crowd.rounds(scheduler(crowd));
         return found.isEmpty()
                 ? "none"
@@ -61,7 +61,7 @@ class BalanceRegionTest {
             """)
     void regionsGoWhereThereIsRoom(
             String id, String regions, String weights, String states, String expected) {
-        Crowd crowd = crowd(regions);
+        SchedulerFixture crowd = crowd(regions);
         String[] weight = weights.split(" ");
         for (int i = 0; i < weight.length; i++) {
             crowd.store(i + 1).weights(1, Double.parseDouble(weight[i]));
@@ -74,8 +74,8 @@ class BalanceRegionTest {
 
     /** The region is larger than the difference between the two stores. */
     @Test
-    void aRegionThatWouldOnlyTurnTheTablesStays() {
-        Crowd crowd = crowd("0 8");
+    void skipsMoveThatWouldReverseTheImbalance() {
+        SchedulerFixture crowd = crowd("0 8");
         crowd.put(Fixture.region(1, "a", "b", "{1*}"), 200);
         assertEquals("none", move(crowd));
         crowd.put(Fixture.region(2, "b", "c", "{1*}"), 50);
@@ -88,8 +88,8 @@ class BalanceRegionTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {600, 1_000})
-    void spaceThatHasJustChangedMovesNoMore(long freeGibBefore) {
-        Crowd crowd = crowd("100 100");
+    void recentSpaceChangeCausesNoFurtherMoves(long freeGibBefore) {
+        SchedulerFixture crowd = crowd("100 100");
         for (int i = 0; i < 60; i++) {
             reportFree(crowd, 1, i < 59 ? freeGibBefore : 800);
             reportFree(crowd, 2, 800);
@@ -97,7 +97,7 @@ class BalanceRegionTest {
         assertEquals("none", move(crowd));
     }
 
-    private static void reportFree(Crowd crowd, long storeId, long gib) {
+    private static void reportFree(SchedulerFixture crowd, long storeId, long gib) {
         StoreStats stats = StoreStats.ofSpace(1_024L << 30, gib << 30, 1L << 30);
         crowd.store(storeId).heartbeat(stats, crowd.cluster.now());
     }
@@ -105,7 +105,7 @@ class BalanceRegionTest {
     /** A purely random pick would move a small region half of the time. */
     @Test
     void smallRegionsAreMovedSeldom() {
-        Crowd crowd = crowd("100 0").lead(1, 100, 2);
+        SchedulerFixture crowd = crowd("100 0").lead(1, 100, 2);
         int small = 0;
         for (int i = 0; i < 300; i++) {
             long id = crowd.rounds(scheduler(crowd)).get(0).regionId();
@@ -117,14 +117,15 @@ class BalanceRegionTest {
     /** The average region size is 9.99 MiB, so a tolerance of 10 regions is 99 MiB, not 90. */
     @Test
     void theToleranceIsOfRegionsOfTheExactAverageSize() {
-        Crowd crowd = crowd("100 99").lead(2, 1, 8).set(Setting.TOLERANT_SIZE_RATIO, 10.0);
+        SchedulerFixture crowd =
+                crowd("100 99").lead(2, 1, 8).set(Setting.TOLERANT_SIZE_RATIO, 10.0);
         assertEquals(99, Tolerance.regionMib(crowd.cluster));
     }
 
     /** The two stores differ by exactly this region, and by a little free space. */
     @Test
     void aRegionThatChangesNothingStays() {
-        Crowd crowd = crowd("3 3");
+        SchedulerFixture crowd = crowd("3 3");
         crowd.put(Fixture.region(1, "a", "b", "{1*}"), 200);
         long gib = 1L << 30;
         StoreStats fuller = StoreStats.ofSpace(100 * gib, 89 * gib, 11 * gib);
@@ -136,8 +137,8 @@ class BalanceRegionTest {
 
     @Test
     void replicasNeverComeCloserTogether_Gb_Gc() {
-        Crowd crowd =
-                new Crowd()
+        SchedulerFixture crowd =
+                new SchedulerFixture()
                         .set(Setting.ENABLE_PLACEMENT_RULES, false)
                         .set(Setting.LOCATION_LABELS, List.of("zone", "rack", "host"));
         store(crowd, 1, 15, "z1 r1 h1");
@@ -153,7 +154,7 @@ class BalanceRegionTest {
         assertEquals("1 to 7", move(crowd));
     }
 
-    private static void store(Crowd crowd, long id, int regions, String place) {
+    private static void store(SchedulerFixture crowd, long id, int regions, String place) {
         String[] labels = place.split(" ");
         Fixture.store(
                 crowd.cluster, id, Map.of("zone", labels[0], "rack", labels[1], "host", labels[2]));
@@ -162,7 +163,7 @@ class BalanceRegionTest {
 
     @Test
     void aPendingPeerLeavesAnOverloadedStoreFirst_Ge() {
-        Crowd crowd = new Crowd().leading(10, 30, 5, 5, 0);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 30, 5, 5, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
         crowd.put(Fixture.region(2, "b", "c", "{1,2*,3}"), 10);
         crowd.put(Fixture.region(3, "c", "d", "{1p,2,3*}"), 10);
@@ -180,7 +181,7 @@ class BalanceRegionTest {
             100           | none
             """)
     void emptyRegionsMoveOnlyInANewCluster_Gf(int others, String expected) {
-        Crowd crowd = crowd("0 0");
+        SchedulerFixture crowd = crowd("0 0");
         // The size of these regions makes store 1 the fuller store in both cases.
         for (int i = 0; i < 60; i++) {
             crowd.put(Fixture.region(i + 1, "a" + (100 + i), "a" + (101 + i), "{1*}"), 1);
@@ -199,8 +200,8 @@ class BalanceRegionTest {
             108   | 1 to 2
             107   | none
             """)
-    void whatIsOnItsWayCountsFiveTimesOnBothSides_Gg(int first, String expected) {
-        Crowd crowd = crowd("0 0").lead(1, first, 96).lead(2, 95, 96);
+    void pendingInfluenceCountsFiveTimesOnBothSides_Gg(int first, String expected) {
+        SchedulerFixture crowd = crowd("0 0").lead(1, first, 96).lead(2, 95, 96);
         // With score formula v1, the score equals the size as long as the store has enough space.
         crowd.set(Setting.REGION_SCORE_FORMULA_VERSION, "");
         crowd.set(Setting.TOLERANT_SIZE_RATIO, 1.0);
@@ -214,7 +215,7 @@ class BalanceRegionTest {
 
     @Test
     void aStoreKeptForHotRegionsGetsNoOthers_Gh() {
-        Crowd crowd = crowd("16");
+        SchedulerFixture crowd = crowd("16");
         Fixture.store(crowd.cluster, 2, Map.of("specialUse", "hotRegion"));
         assertEquals("none", move(crowd));
         Fixture.store(crowd.cluster, 3, Map.of());
@@ -223,11 +224,11 @@ class BalanceRegionTest {
 
     @Test
     void anEmptyTiFlashStoreIsNoReasonToMoveWhatIsOnTikv() {
-        Crowd crowd = new Crowd().leading(10, 8, 8, 8);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 8, 8, 8);
         Fixture.store(crowd.cluster, 4, Map.of("engine", "tiflash"));
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
         Set<Reason> reasons = new TreeSet<>();
-        scheduler(crowd).round((by, reason, region, store) -> reasons.add(reason));
+        scheduler(crowd).schedule((by, reason, region, store) -> reasons.add(reason));
         assertEquals(Set.of(Reason.STORE_SCORE_DISALLOWED), reasons);
         crowd.lead(1, 30, 10);
         assertEquals("none", move(crowd));
@@ -235,7 +236,7 @@ class BalanceRegionTest {
 
     @Test
     void hotRegionsStay() {
-        Crowd crowd = crowd("8 0");
+        SchedulerFixture crowd = crowd("8 0");
         for (Region region : crowd.cluster.regions().scan(KeySpan.ALL, 0)) {
             Fixture.writes(crowd.cluster, region.id(), 1, 3);
         }

@@ -10,8 +10,8 @@ import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Trail;
@@ -45,7 +45,7 @@ class BalanceSimulationTest {
     private Operators operators;
     private Schedulers schedulers;
     private Patrol patrol;
-    private ObedientStores stores;
+    private FakeStores stores;
     private long began;
 
     @BeforeEach
@@ -68,7 +68,7 @@ class BalanceSimulationTest {
     }
 
     private void count() {
-        stores = new ObedientStores(cluster, operators);
+        stores = new FakeStores(cluster, operators);
         stores.report(CAPACITY_MIB);
         began = cluster.now();
     }
@@ -99,7 +99,7 @@ class BalanceSimulationTest {
         patrol.tick(Trail.SILENT, () -> false);
         schedulers.tick();
         operators.tick();
-        stores.obey();
+        stores.executeCommands();
         if (cluster.now() % HEARTBEAT_MILLIS < Scheduler.INTERVAL_MIN_MILLIS) {
             stores.report(CAPACITY_MIB);
         }

@@ -31,7 +31,7 @@ class EvictionTest {
         return scheduler;
     }
 
-    private static Scheduler evictLeader(Crowd crowd, Map<String, Object> config) {
+    private static Scheduler evictLeader(SchedulerFixture crowd, Map<String, Object> config) {
         return started(new EvictLeader(crowd.cluster, crowd.operators, config));
     }
 
@@ -54,9 +54,9 @@ class EvictionTest {
     void leadersGoToHealthyFollowersWhereFewLeadersAre_E1(
             String region, String leaders, String targets) {
         int[] counts = Stream.of(leaders.split(" ")).mapToInt(Integer::parseInt).toArray();
-        Crowd crowd = new Crowd().leading(10, counts);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, counts);
         crowd.put(Fixture.region(1, "a", "b", region), 10);
-        List<Operator> found = evictLeader(crowd, STORE_1).round(Trail.SILENT);
+        List<Operator> found = evictLeader(crowd, STORE_1).schedule(Trail.SILENT);
         if (targets.equals("none")) {
             assertEquals(List.of(), found);
             return;
@@ -68,22 +68,23 @@ class EvictionTest {
 
     @Test
     void anEvictedStoreGetsNoLeadersUntilTheSchedulerStops() {
-        Crowd crowd = new Crowd().leading(10, 1, 1, 1);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 1, 1, 1);
         Scheduler scheduler = evictLeader(crowd, STORE_1);
         assertTrue(crowd.store(1).leaderInPaused());
-        scheduler.become(scheduler.changed(Map.of("store_id", 2.0, "batch", 99)).config());
+        scheduler.applyConfig(
+                scheduler.updatedConfig(Map.of("store_id", 2.0, "batch", 99)).config());
         assertTrue(crowd.store(2).leaderInPaused());
         assertEquals(99L, scheduler.config().get("batch"));
-        scheduler.become(scheduler.without(1));
+        scheduler.applyConfig(scheduler.configWithoutStore(1));
         assertFalse(crowd.store(1).leaderInPaused());
-        assertEquals(Map.of(), scheduler.without(2), "the last one");
+        assertEquals(Map.of(), scheduler.configWithoutStore(2), "the last one");
         scheduler.stop();
         assertFalse(crowd.store(2).leaderInPaused());
     }
 
     @Test
     void badSettingsOfEvictLeaderAreRefused() {
-        Crowd crowd = new Crowd().leading(10, 1, 1, 1);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 1, 1, 1);
         Scheduler scheduler = evictLeader(crowd, STORE_1);
         String range = "batch must be an integer in [1, 100]";
         BalanceLeaderTest.refused(scheduler, "batch", 0L, Problem.INVALID, range);
@@ -99,8 +100,8 @@ class EvictionTest {
     }
 
     @Test
-    void noStoreOfManyIsAlwaysTheLast() {
-        Crowd crowd = new Crowd().leading(10, new int[21]);
+    void noEvictedStoreIsStarved() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, new int[21]);
         Map<String, Object> stores = new TreeMap<>();
         for (int i = 1; i <= 20; i++) {
             stores.put(String.valueOf(i), List.of(Map.of()));
@@ -108,7 +109,7 @@ class EvictionTest {
         }
         Scheduler scheduler = evictLeader(crowd, Map.of("store-id-ranges", stores));
         long firsts =
-                Stream.generate(() -> scheduler.round(Trail.SILENT).get(0).regionId())
+                Stream.generate(() -> scheduler.schedule(Trail.SILENT).get(0).regionId())
                         .limit(100)
                         .distinct()
                         .count();
@@ -117,7 +118,7 @@ class EvictionTest {
 
     @Test
     void grantedStoresTakeLeadersButNotFromEachOther() {
-        Crowd crowd = new Crowd().leading(10, 1, 1, 1);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 1, 1, 1);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
         crowd.put(Fixture.region(2, "b", "c", "{1,2,3*}"), 10);
         Map<String, Object> stores = Map.of("1", List.of(Map.of()), "2", List.of(Map.of()));
@@ -126,12 +127,13 @@ class EvictionTest {
                         new GrantLeader(
                                 crowd.cluster, crowd.operators, Map.of("store-id-ranges", stores)));
         assertTrue(crowd.store(1).leaderOutPaused());
-        List<Operator> found = scheduler.round(Trail.SILENT);
+        List<Operator> found = scheduler.schedule(Trail.SILENT);
         assertTrue(found.stream().allMatch(operator -> operator.regionId() == 2), found::toString);
         assertEquals(Priority.HIGH, found.get(0).priority());
     }
 
-    private static void slow(Crowd crowd, long store, long score, Map<Long, Long> networks) {
+    private static void slow(
+            SchedulerFixture crowd, long store, long score, Map<Long, Long> networks) {
         crowd.store(store).heartbeat(stats(score, networks, false), crowd.cluster.now());
     }
 
@@ -157,7 +159,7 @@ class EvictionTest {
                 0);
     }
 
-    private static Scheduler evictSlow(Crowd crowd, Map<String, Object> config) {
+    private static Scheduler evictSlow(SchedulerFixture crowd, Map<String, Object> config) {
         return started(new EvictSlowStore(crowd.cluster, crowd.operators, config));
     }
 
@@ -172,8 +174,8 @@ class EvictionTest {
             E3 | 100 80 | none
             E3 | 90 1   | none
             """)
-    void onlyOneVerySlowStoreIsEmptied(String id, String scores, String expected) {
-        Crowd crowd = new Crowd().leading(10, 0, 0);
+    void evictsOnlyASingleVerySlowStore(String id, String scores, String expected) {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
         slow(crowd, 1, Long.parseLong(scores.split(" ")[0]), Map.of());
         slow(crowd, 2, Long.parseLong(scores.split(" ")[1]), Map.of());
@@ -188,7 +190,7 @@ class EvictionTest {
      * Sets each store's latency from {@code trends}, where + marks rising latency and - marks
      * falling throughput.
      */
-    private static void trends(Crowd crowd, String trends) {
+    private static void trends(SchedulerFixture crowd, String trends) {
         long id = 0;
         for (String text : trends.split(" ")) {
             id++;
@@ -213,8 +215,8 @@ class EvictionTest {
             110+- 100- 900 900 900 | most others are slower         | none
             900+- 0 0 0 0          | the others say nothing         | none
             """)
-    void aStoreThatBecomesSlowIsEmptied(String trends, String why, String expected) {
-        Crowd crowd = new Crowd().leading(10, 0, 0, 0, 0, 0);
+    void evictsStoreWithSlowTrend(String trends, String why, String expected) {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
         trends(crowd, trends);
         Scheduler scheduler = started(new EvictSlowTrend(crowd.cluster, crowd.operators, Map.of()));
@@ -223,7 +225,7 @@ class EvictionTest {
 
     @Test
     void aStoreSlowByItsTrendRecoversWhenItKeepsUpAgain() {
-        Crowd crowd = new Crowd().leading(10, 0, 0, 0, 0, 0);
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0, 0);
         Scheduler scheduler =
                 started(
                         new EvictSlowTrend(
@@ -231,7 +233,7 @@ class EvictionTest {
         StringBuilder evicted = new StringBuilder();
         for (String own : "900+- 900+- 900 100 100 100 100".split(" ")) {
             trends(crowd, own + " 100- 100 100 100");
-            scheduler.round(Trail.SILENT);
+            scheduler.schedule(Trail.SILENT);
             evicted.append(crowd.store(1).evictedByTrend() ? "x" : "-");
             crowd.cluster.now(crowd.cluster.now() + 3_000);
         }
@@ -242,13 +244,13 @@ class EvictionTest {
     }
 
     @Test
-    void aStoreThatIsSlowAgainStartsItsRecoveryAnew_E4() {
-        Crowd crowd = new Crowd().leading(10, 0, 0);
+    void recoveryRestartsIfStoreIsSlowAgain_E4() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         Scheduler scheduler = evictSlow(crowd, Map.of("recovery-duration", 10L));
         StringBuilder evicted = new StringBuilder();
         for (long score : new long[] {100, 1, 1, 50, 1, 1, 1, 1}) {
             slow(crowd, 1, score, Map.of());
-            scheduler.round(Trail.SILENT);
+            scheduler.schedule(Trail.SILENT);
             evicted.append(crowd.store(1).evictedAsSlow() ? "x" : "-");
             crowd.cluster.now(crowd.cluster.now() + 5_000);
         }
@@ -256,11 +258,11 @@ class EvictionTest {
     }
 
     @Test
-    void whichStoreIsSlowOutlivesTheLeaderAndGoesWithTheScheduler() {
-        Crowd crowd = new Crowd().leading(10, 0, 0);
+    void evictionSurvivesLeaderChangeAndEndsWithTheScheduler() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         slow(crowd, 1, 100, Map.of());
         Scheduler before = evictSlow(crowd, Map.of());
-        before.round(Trail.SILENT);
+        before.schedule(Trail.SILENT);
         crowd.store(1).evictedAsSlow(false);
         Scheduler after = evictSlow(crowd, before.config());
         assertTrue(crowd.store(1).evictedAsSlow());
@@ -280,8 +282,8 @@ class EvictionTest {
             1 1 100              | false
             0 0 100              | false
             """)
-    void aSlowNetworkShowsInSeveralWays_E5(String scores, boolean slow) {
-        Crowd crowd = new Crowd().leading(10, 0, 0, 0, 0);
+    void detectsSlowNetworkFromSeveralLinks_E5(String scores, boolean slow) {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0);
         Map<Long, Long> ways = new TreeMap<>();
         for (int i = 0; i < 3; i++) {
             long score = Long.parseLong(scores.split(" ")[i]);
@@ -290,37 +292,37 @@ class EvictionTest {
             }
         }
         slow(crowd, 1, 1, ways);
-        evictSlow(crowd, Map.of("enable-network-slow-store", true)).round(Trail.SILENT);
+        evictSlow(crowd, Map.of("enable-network-slow-store", true)).schedule(Trail.SILENT);
         assertEquals(slow, crowd.store(1).leaderInPaused());
     }
 
     @Test
-    void aStoreThatIsSlowInTwoWaysIsClosedUntilBothAreFine_E6() {
-        Crowd crowd = new Crowd().leading(10, 0, 0, 0, 0);
+    void storeStaysEvictedUntilDiskAndNetworkRecover_E6() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0);
         Map<Long, Long> ways = Map.of(2L, 100L, 3L, 100L, 4L, 100L);
         Map<String, Object> config =
                 Map.of("enable-network-slow-store", true, "recovery-duration", 0L);
         Scheduler scheduler = evictSlow(crowd, config);
         for (int heartbeats = 0; heartbeats < 8; heartbeats++) {
             slow(crowd, 1, 100, ways);
-            scheduler.round(Trail.SILENT);
+            scheduler.schedule(Trail.SILENT);
             crowd.cluster.now(crowd.cluster.now() + 10_000);
         }
         assertEquals(List.of(1L), scheduler.config().get("evicted-network-slow-stores"));
         slow(crowd, 1, 1, ways);
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertEquals(List.of(), scheduler.config().get("evict-stores"));
         assertTrue(crowd.store(1).evictedAsSlow() && crowd.store(1).leaderInPaused());
         slow(crowd, 1, 1, Map.of());
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         crowd.cluster.now(crowd.cluster.now() + 10_000);
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         assertFalse(crowd.store(1).evictedAsSlow() || crowd.store(1).leaderInPaused());
     }
 
     @Test
-    void aStoppingStoreIsEmptiedUntilItIsBack_E7() {
-        Crowd crowd = new Crowd().leading(10, 0, 0);
+    void evictsStoppingStoreUntilItRestarts_E7() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
         Scheduler scheduler =
                 started(new EvictStoppingStore(crowd.cluster, crowd.operators, Map.of()));

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
 
 class HotConfigTest {
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
     private final BalanceHotRegion scheduler =
             new BalanceHotRegion(crowd.cluster, crowd.operators, Map.of());
 
@@ -31,7 +31,7 @@ class HotConfigTest {
     }
 
     @Test
-    void itIsListedAsInPd() {
+    void apiOutputMatchesPd() {
         String expected =
                 """
                 min-hot-byte-rate=100 min-hot-key-rate=10 min-hot-query-rate=10
@@ -64,9 +64,9 @@ class HotConfigTest {
             9.0.0-alpha  | [query, byte]   | [query, byte]
             9.0.0-beta.1 | [cpu, byte]     | [query, byte]
             """)
-    void whatStoresDoNotReportDoesNotCount(String version, String read, String writeLeader) {
+    void replacesDimensionsThatStoresDoNotReport(String version, String read, String writeLeader) {
         crowd.set(Setting.CLUSTER_VERSION, version);
-        scheduler.round(Trail.SILENT);
+        scheduler.schedule(Trail.SILENT);
         Map<?, ?> shown = (Map<?, ?>) scheduler.shown();
         assertEquals(read, shown.get("read-priorities").toString());
         assertEquals(writeLeader, shown.get("write-leader-priorities").toString());
@@ -90,15 +90,15 @@ class HotConfigTest {
             history-sample-duration | 1h0m1.5s   | 1h0m1.5s
             history-sample-duration | 90s        | 1m30s
             """)
-    void anotherValueIsTakenOver(String name, String value, String stored) {
-        Scheduler.Change change = scheduler.changed(Map.of(name, value(value)));
-        assertEquals("Config is updated.", change.answer());
-        assertEquals(HotConfig.STANDARD.plain().get(name), scheduler.config().get(name), "not yet");
-        scheduler.become(change.config());
+    void appliesNewValue(String name, String value, String stored) {
+        Scheduler.ConfigUpdate change = scheduler.updatedConfig(Map.of(name, value(value)));
+        assertEquals("Config is updated.", change.message());
+        assertEquals(HotConfig.DEFAULT.plain().get(name), scheduler.config().get(name), "not yet");
+        scheduler.applyConfig(change.config());
         assertEquals(stored, scheduler.config().get(name).toString());
         assertEquals(
                 "Config is the same with origin, so do nothing.",
-                scheduler.changed(Map.of(name, value(value))).answer());
+                scheduler.updatedConfig(Map.of(name, value(value))).message());
     }
 
     @ParameterizedTest
@@ -134,7 +134,7 @@ class HotConfigTest {
         SchedulerRefused refused =
                 assertThrows(
                         SchedulerRefused.class,
-                        () -> scheduler.changed(Map.of(name, value(value))));
+                        () -> scheduler.updatedConfig(Map.of(name, value(value))));
         assertEquals(problem, refused.problem());
         String prefix = problem == Problem.WRONG_CONFIG ? "wrong scheduler config " : "";
         assertEquals(prefix + text, refused.getMessage());
@@ -146,7 +146,7 @@ class HotConfigTest {
         SchedulerRefused refused =
                 assertThrows(
                         SchedulerRefused.class,
-                        () -> scheduler.changed(Map.of("read-priorities", List.of("byte"))));
+                        () -> scheduler.updatedConfig(Map.of("read-priorities", List.of("byte"))));
         assertEquals(
                 "wrong scheduler config priorities should have at least 2 dimensions",
                 refused.getMessage());
@@ -156,9 +156,9 @@ class HotConfigTest {
      * A configuration persisted by an old PD lacks the newer settings and keeps its old behavior.
      */
     @Test
-    void anOldConfigurationKeepsItsWays() {
+    void oldConfigurationKeepsItsBehavior() {
         Map<String, Object> old = new HashMap<>(Map.of("min-hot-byte-rate", 100L));
-        scheduler.become(old);
+        scheduler.applyConfig(old);
         assertEquals("[byte, key]", scheduler.config().get("read-priorities").toString());
         assertEquals("", scheduler.config().get("rank-formula-version"));
         assertEquals("v1", ((Map<?, ?>) scheduler.shown()).get("rank-formula-version"));

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.operator.Operator;
@@ -27,7 +27,7 @@ class HotPlacingTest {
 
     private static final int REGIONS = 4;
 
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
     private final Workload load = new Workload(crowd.cluster);
 
     @BeforeEach
@@ -52,15 +52,15 @@ class HotPlacingTest {
         Map<String, Object> config = GrantHotRegion.config(List.of("1", "2,3"));
         assertEquals(List.of(2L, 3L, 1L), config.get("store-id"));
         Scheduler scheduler = new GrantHotRegion(crowd.cluster, crowd.operators, config);
-        ObedientStores stores = new ObedientStores(crowd.cluster, crowd.operators);
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
         load.run(
                 900,
                 () -> {
-                    for (Operator operator : scheduler.round(Trail.SILENT)) {
+                    for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                         assertEquals(Priority.HIGH, operator.priority());
                         crowd.operators.offer(operator);
                     }
-                    stores.obey();
+                    stores.executeCommands();
                 });
         for (long id = 1; id <= REGIONS; id++) {
             assertEquals("[1, 2, 3] led by 1", places(crowd.cluster.regions().get(id)));
@@ -69,18 +69,18 @@ class HotPlacingTest {
     }
 
     @Test
-    void storesAreGivenAsTexts() {
+    void storeIdsAreGivenAsStrings() {
         Scheduler scheduler =
                 new GrantHotRegion(
                         crowd.cluster, crowd.operators, GrantHotRegion.config(List.of("1", "2,3")));
         Map<String, Object> input = Map.of("store-leader-id", "2", "store-id", "2,4");
-        scheduler.become(scheduler.changed(input).config());
+        scheduler.applyConfig(scheduler.updatedConfig(input).config());
         assertEquals(Map.of("store-leader-id", 2L, "store-id", List.of(2L, 4L)), scheduler.shown());
         Problem problem =
                 assertThrows(
                                 SchedulerRefused.class,
                                 () ->
-                                        scheduler.changed(
+                                        scheduler.updatedConfig(
                                                 Map.of("store-leader-id", "x", "store-id", "2")))
                         .problem();
         assertEquals(Problem.NO_ID, problem);
@@ -91,7 +91,7 @@ class HotPlacingTest {
         Scheduler scheduler = new ShuffleHotRegion(crowd.cluster, crowd.operators, Map.of());
         Set<String> moves = new TreeSet<>();
         for (int i = 0; i < 200; i++) {
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 assertEquals("random-move-hot-leader", operator.description());
                 assertTrue(operator.regionId() <= REGIONS);
                 assertEquals(Priority.LOW, operator.priority());
@@ -104,7 +104,7 @@ class HotPlacingTest {
                         "mv peer: store [4] to [2]",
                         "mv peer: store [4] to [3]"),
                 moves);
-        scheduler.become(scheduler.changed(Map.of("limit", 3L)).config());
+        scheduler.applyConfig(scheduler.updatedConfig(Map.of("limit", 3L)).config());
         assertEquals(Map.of("limit", 3L), scheduler.shown());
         BalanceLeaderTest.refused(scheduler, "limit", "x", Problem.INVALID, "invalid limit");
     }

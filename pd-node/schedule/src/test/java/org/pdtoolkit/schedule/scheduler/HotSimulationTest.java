@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.operator.Operators;
@@ -35,7 +35,7 @@ class HotSimulationTest {
     private Cluster cluster;
     private Operators operators;
     private Schedulers schedulers;
-    private ObedientStores stores;
+    private FakeStores stores;
     private Workload load;
 
     @BeforeEach
@@ -49,7 +49,7 @@ class HotSimulationTest {
         schedulers = new Schedulers(cluster, operators);
         schedulers.follow(List.of(new Schedulers.Entry("hot-region", List.of(), false)), Map.of());
         Fixture.stores(cluster, STORES);
-        stores = new ObedientStores(cluster, operators);
+        stores = new FakeStores(cluster, operators);
         load = new Workload(cluster);
         for (int i = 0; i < REGIONS; i++) {
             int first = i % STORES;
@@ -68,7 +68,7 @@ class HotSimulationTest {
                 () -> {
                     schedulers.tick();
                     operators.tick();
-                    stores.obey();
+                    stores.executeCommands();
                 });
     }
 

@@ -27,7 +27,7 @@ class HotZonesTest {
             """)
     void aMoveIsGoodWhenItMakesTwoStoresEven(
             String id, double high, double low, String moved, String scores) {
-        HotZones zones = HotZones.first(0.95);
+        HotMoveScorer zones = HotMoveScorer.first(0.95);
         StringBuilder found = new StringBuilder();
         for (String amount : moved.split(" ")) {
             found.append(zones.score(high, low, Double.parseDouble(amount), MANY, 0)).append(' ');
@@ -48,7 +48,7 @@ class HotZonesTest {
             1000  | 2     | -1    | 0
             1000  | 2     | -3    | -2
             """)
-    void whatIsSmallDependsOnTheOtherPeers(double tenth, double least, double moved, int score) {
-        assertEquals(score, HotZones.first(0.95).score(120, 75, moved, tenth, least));
+    void negligibleLoadDependsOnTheOtherPeers(double tenth, double least, double moved, int score) {
+        assertEquals(score, HotMoveScorer.first(0.95).score(120, 75, moved, tenth, least));
     }
 }

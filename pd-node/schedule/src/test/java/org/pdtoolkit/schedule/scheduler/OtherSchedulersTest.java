@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Kind;
@@ -26,7 +26,7 @@ import org.pdtoolkit.schedule.store.Priority;
 
 /** Tests the shuffle, random-merge, label and scatter-range schedulers. */
 class OtherSchedulersTest {
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
 
     @Test
     void shuffledLeadersGoAnywhere() {
@@ -35,7 +35,7 @@ class OtherSchedulersTest {
         Scheduler scheduler = new ShuffleLeader(crowd.cluster, crowd.operators, Map.of());
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < 50; i++) {
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 seen.add(StepNotation.of(operator));
                 assertEquals(Priority.LOW, operator.priority());
                 assertEquals("admin,leader", Kind.text(operator.kinds()));
@@ -58,7 +58,7 @@ class OtherSchedulersTest {
         Scheduler scheduler = new RandomMerge(crowd.cluster, crowd.operators, Map.of());
         Set<String> seen = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
-            List<Operator> pair = scheduler.round(Trail.SILENT);
+            List<Operator> pair = scheduler.schedule(Trail.SILENT);
             for (Operator operator : pair) {
                 assertEquals(Priority.LOW, operator.priority());
                 assertEquals("random-merge-scheduler", operator.description());
@@ -85,10 +85,10 @@ class OtherSchedulersTest {
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
         Scheduler scheduler = new ShuffleRegion(crowd.cluster, crowd.operators, Map.of());
         Map<String, Object> input = Map.of("roles", List.of(roles.split(",")));
-        scheduler.become(scheduler.changed(input).config());
+        scheduler.applyConfig(scheduler.updatedConfig(input).config());
         Set<String> seen = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 assertTrue(operator.brief().endsWith(" to [4]"), operator.brief());
                 seen.add(operator.brief().replaceAll(".*\\[(\\d)] to.*", "$1"));
             }
@@ -105,7 +105,7 @@ class OtherSchedulersTest {
         Fixture.store(crowd.cluster, 2, Map.of("dc", "far"));
         Fixture.store(crowd.cluster, 3, Map.of("dc", "near"));
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
-        Scheduler scheduler = new RejectedLeaders(crowd.cluster, crowd.operators, Map.of());
+        Scheduler scheduler = new LabelScheduler(crowd.cluster, crowd.operators, Map.of());
         Operator operator = crowd.rounds(scheduler).get(0);
         assertEquals("TL1>3", StepNotation.of(operator));
         assertEquals("label-reject-leader", operator.description());
@@ -121,17 +121,17 @@ class OtherSchedulersTest {
         Map<String, Object> config = ScatterRange.config("new", Bytes.utf8("a"), Bytes.utf8("b"));
         Scheduler scheduler = new ScatterRange(crowd.cluster, crowd.operators, config);
         assertEquals("scatter-range-scheduler-new", scheduler.name());
-        ObedientStores stores = new ObedientStores(crowd.cluster, crowd.operators);
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
         Set<String> descriptions = new HashSet<>();
         for (int quiet = 0; quiet < 50; quiet++) {
             crowd.cluster.now(crowd.cluster.now() + 10);
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 assertTrue(operator.kinds().contains(Kind.RANGE));
                 descriptions.add(operator.description());
                 crowd.operators.offer(operator);
                 quiet = 0;
             }
-            stores.obey();
+            stores.executeCommands();
         }
         assertEquals(
                 Set.of("scatter-range-leader-new"), descriptions, "empty regions weigh nothing");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RetryQuotaTest {
     @Test
-    void everyRoundInVainHalvesTheTriesOfAStore_K7() {
+    void eachFailedRoundHalvesTheQuota_K7() {
         RetryQuota quota = new RetryQuota();
         List<Integer> tries = new ArrayList<>();
         for (int failures = 0; failures < 5; failures++) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
@@ -39,8 +39,8 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 class ScatterTest {
-    private final Crowd crowd = new Crowd();
-    private final ObedientStores stores = new ObedientStores(crowd.cluster, crowd.operators);
+    private final SchedulerFixture crowd = new SchedulerFixture();
+    private final FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
     private final List<Long> toCheck = new ArrayList<>();
     private final Scatter scatter = new Scatter(crowd.cluster, crowd.operators, toCheck::add);
 
@@ -73,14 +73,14 @@ class ScatterTest {
         ids.forEach(id -> region(id, "{1*,2,3}"));
         ScatterRequest request = new ScatterRequest(crowd.cluster, scatter, ids, "table", 5, true);
         assertTrue(request.work(), () -> request.failures().toString());
-        stores.obey();
+        stores.executeCommands();
         assertEquals(60, request.processed());
         assertTrue(spread(null) <= 2, "peers differ by " + spread(null));
         assertTrue(spread(Part.LEADER) <= 2, "leaders differ by " + spread(Part.LEADER));
     }
 
     @Test
-    void anOperatorForAScatteredRegionCountsAsOneByHandButIsNotUrgent() {
+    void scatterOperatorIsAdminKindButNotUrgent() {
         region(1, "{1*,2,3}");
         assertNull(scatter.scatter(crowd.cluster.regions().get(1), "g", false), "fine as it is");
         Operator operator = scatter.scatter(region(2, "{1*,2,3}"), "g", false);
@@ -94,7 +94,7 @@ class ScatterTest {
     }
 
     @Test
-    void everyAttemptTellsItsEndAndWhereARegionGoes() {
+    void listenerReceivesOutcomeAndPlacement() {
         List<End> ends = new ArrayList<>();
         Map<Long, Integer> peers = new TreeMap<>();
         List<Long> leaders = new ArrayList<>();
@@ -163,7 +163,7 @@ class ScatterTest {
     }
 
     @Test
-    void waitingForIdsOfNewPeersIsNoFailedTry() {
+    void waitingForPeerIdsIsNotAFailedAttempt() {
         AtomicLong ids = new AtomicLong();
         Cluster cluster = new Cluster(ids::get, new SplittableRandom(1));
         cluster.now(3_600_000);
@@ -193,11 +193,11 @@ class ScatterTest {
                 request.failures().get(48L));
 
         while (!request.work()) {
-            stores.obey();
+            stores.executeCommands();
             crowd.cluster.now(crowd.cluster.now() + 1_000);
             LongStream.rangeClosed(1, 6).forEach(id -> crowd.state(id, "up"));
         }
-        stores.obey();
+        stores.executeCommands();
         assertEquals(Map.of(), request.failures());
         assertTrue(spread(null) <= 2, "peers differ by " + spread(null));
     }
@@ -233,14 +233,14 @@ class ScatterTest {
             }
         }
 
-        new ObedientStores(cluster, operators).obey();
+        new FakeStores(cluster, operators).executeCommands();
         for (long store = 1; store <= 6; store++) {
             assertEquals(24, cluster.regions().on(store).count(), 1);
         }
     }
 
     @Test
-    void noRetryLimitKeepsASplitRequestForEver() {
+    void splitRequestEndsWithAnyRetryLimit() {
         region(1, "{1*,2}");
         SplitRequest request =
                 new SplitRequest(
@@ -251,7 +251,7 @@ class ScatterTest {
                         toCheck::add);
 
         for (int tries = 0; !request.work(); tries++) {
-            assertTrue(tries < Retries.RETRIES_MAX);
+            assertTrue(tries < RetryBackoff.RETRIES_MAX);
             crowd.cluster.now(crowd.cluster.now() + 60_000);
         }
     }
@@ -269,7 +269,7 @@ class ScatterTest {
         for (int seconds = 0; seconds < 10; seconds++) {
             crowd.cluster.now(crowd.cluster.now() + 1_000);
             splits.tick();
-            stores.obey();
+            stores.executeCommands();
         }
         assertEquals(0, spread(null), "twelve peers on six stores");
         assertTrue(spread(Part.LEADER) <= 2, "leaders differ by " + spread(Part.LEADER));

@@ -30,7 +30,7 @@ import org.pdtoolkit.schedule.scheduler.Schedulers.Entry;
 class SchedulersTest {
     private static final String LEADER = "balance-leader-scheduler";
 
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
     private final Schedulers schedulers = new Schedulers(crowd.cluster, crowd.operators);
 
     /** The persisted state. */
@@ -71,7 +71,7 @@ class SchedulersTest {
     }
 
     @Test
-    void aNewClusterHasTheStandardSchedulers() {
+    void newClusterHasTheDefaultSchedulers() {
         start(0, 0);
         assertEquals(
                 List.of(
@@ -102,17 +102,19 @@ class SchedulersTest {
         assertTrue(name.startsWith(type.text()), name);
         refused(Problem.EXISTS, () -> schedulers.add(type, arguments));
         run(100);
-        assertEquals(schedulers.get(name).config(), Values.normal(schedulers.get(name).config()));
+        assertEquals(
+                schedulers.get(name).config(),
+                ConfigValues.normalize(schedulers.get(name).config()));
         assertEquals("The scheduler is removed.", store(schedulers.remove(name)));
         assertEquals(List.of(), schedulers.names());
         assertEquals(Map.of(), configs);
         refused(Problem.NOT_FOUND, () -> schedulers.remove(name));
         boolean kept = schedulers.list().contains(new Entry(type.listed(), arguments, true));
-        assertEquals(SchedulerType.STANDARD.contains(type), kept);
+        assertEquals(SchedulerType.DEFAULTS.contains(type), kept);
     }
 
     @Test
-    void aRemovedStandardSchedulerComesBackOnlyWhenItIsAdded() {
+    void removedDefaultSchedulerStaysRemovedUntilAdded() {
         start(0, 0);
         store(schedulers.remove(LEADER));
         Schedulers restarted = new Schedulers(crowd.cluster, crowd.operators);
@@ -124,7 +126,7 @@ class SchedulersTest {
     }
 
     @Test
-    void evictLeaderTakesMoreStoresAndGoesWithTheLastOne() {
+    void evictLeaderAcceptsMoreStoresAndIsRemovedWithTheLast() {
         start(0, 0, 0);
         String name = SchedulerType.EVICT_LEADER.text();
         refused(
@@ -144,7 +146,7 @@ class SchedulersTest {
     }
 
     @Test
-    void whatSchedulersFindOutIsToBeStoredOnce() {
+    void schedulerStateIsPersistedOnce() {
         start(0, 0);
         Map<String, Map<String, Object>> changes = schedulers.takeChanges();
         assertEquals(Set.copyOf(schedulers.names()), changes.keySet());
@@ -154,7 +156,7 @@ class SchedulersTest {
     }
 
     @Test
-    void findingsAreOfferedAgainUntilTheyAreStored() {
+    void schedulerStateIsReturnedUntilPersisted() {
         start(0, 0);
 
         assertEquals(schedulers.takeChanges(), schedulers.takeChanges());
@@ -197,7 +199,7 @@ class SchedulersTest {
     }
 
     @Test
-    void aStoreThatHasToBeFreeOfLeadersComesBeforeEvenLeaders() {
+    void evictionRunsBeforeLeaderBalancing() {
         startUneven();
         store(schedulers.add(SchedulerType.EVICT_LEADER, List.of("2")));
         run(10);
@@ -205,7 +207,7 @@ class SchedulersTest {
     }
 
     @Test
-    void whoWaitsForTheLimitAloneGoesOnWhenAnOperatorEnds() {
+    void schedulerAtItsLimitResumesWhenAnOperatorEnds() {
         startUneven();
         run(20);
         assertEquals(4, running(LEADER));
@@ -215,7 +217,7 @@ class SchedulersTest {
     }
 
     @Test
-    void whoFindsNoRoomWaits() {
+    void schedulerBacksOffIfItsOperatorsAreRejected() {
         startUneven();
         Cluster cluster = crowd.cluster;
         cluster.settings(cluster.settings().with(Setting.SCHEDULER_MAX_WAITING_OPERATOR, 0L));
@@ -243,7 +245,7 @@ class SchedulersTest {
             30 0    |        | 0     | PENDING    | balance-leader-scheduler reach limit
             30 0    |        | 4     | SCHEDULING | ''
             """)
-    void aDiagnosisSaysWhatKeepsASchedulerFromMore(
+    void diagnosisShowsWhatBlocksAScheduler(
             String leaders, String states, long limit, Status status, String summary) {
         String[] counts = leaders.split(" ");
         start(Integer.parseInt(counts[0]), Integer.parseInt(counts[1]));
@@ -262,7 +264,7 @@ class SchedulersTest {
     }
 
     @Test
-    void everySchedulerSaysWhyAStoreIsPassedOver() {
+    void everySchedulerReportsWhyAStoreIsSkipped() {
         start(30, 0);
         crowd.state(2, "down");
         run(10_000);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.ObedientStores;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Kind;
@@ -26,13 +26,13 @@ import org.pdtoolkit.schedule.store.Priority;
 class WitnessTest {
     private static final int REGIONS = 60;
 
-    private final Crowd crowd = new Crowd();
+    private final SchedulerFixture crowd = new SchedulerFixture();
 
     private void wantWitnesses() {
         crowd.set(Setting.ENABLE_WITNESS, true);
         RuleChange change = crowd.cluster.rules().change().deleteBundles(group -> true);
         change.set(Rule.of("pd", "full", Rule.Role.VOTER, 2));
-        change.set(Rule.of("pd", "witness", Rule.Role.VOTER, 1).ofWitnesses());
+        change.set(Rule.of("pd", "witness", Rule.Role.VOTER, 1).asWitness());
         crowd.cluster.rules(change.done(0));
     }
 
@@ -49,15 +49,15 @@ class WitnessTest {
         }
         assertEquals(REGIONS, witnesses(3));
         Scheduler scheduler = new BalanceWitness(crowd.cluster, crowd.operators, Map.of());
-        ObedientStores stores = new ObedientStores(crowd.cluster, crowd.operators);
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
         for (int i = 0; i < 500; i++) {
             crowd.cluster.now(crowd.cluster.now() + 1_000);
             stores.report(100_000);
-            for (Operator operator : scheduler.round(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
                 assertTrue(operator.kinds().contains(Kind.WITNESS), operator::toString);
                 crowd.operators.offer(operator);
             }
-            stores.obey();
+            stores.executeCommands();
         }
         for (long store = 1; store <= 3; store++) {
             int held = witnesses(store);
@@ -69,7 +69,7 @@ class WitnessTest {
     @Test
     void theBatchHasLimitsOfItsOwn() {
         Scheduler scheduler = new BalanceWitness(crowd.cluster, crowd.operators, Map.of());
-        assertEquals("Config is updated.", scheduler.changed(Map.of("batch", 10L)).answer());
+        assertEquals("Config is updated.", scheduler.updatedConfig(Map.of("batch", 10L)).message());
         BalanceLeaderTest.refused(
                 scheduler,
                 "batch",
@@ -79,7 +79,7 @@ class WitnessTest {
     }
 
     @Test
-    void whereAWitnessLeadsAnotherTakesOver() {
+    void transfersLeadershipAwayFromWitness() {
         crowd.leading(10, 0, 0, 0, 0);
         Scheduling scheduling = new Scheduling(crowd.cluster);
         scheduling
@@ -88,9 +88,9 @@ class WitnessTest {
         Region region = Fixture.region(1, "a", "b", "1w*,2,3p,4L");
         scheduling.regionHeartbeat(region);
         Scheduler scheduler = scheduling.schedulers().get("transfer-witness-leader-scheduler");
-        List<Operator> found = scheduler.round(Trail.SILENT);
+        List<Operator> found = scheduler.schedule(Trail.SILENT);
         assertEquals(Priority.URGENT, found.get(0).priority());
         assertEquals(List.of(2L), ((TransferLeader) found.get(0).steps().get(0)).any());
-        assertEquals(List.of(), scheduler.round(Trail.SILENT), "once for each report");
+        assertEquals(List.of(), scheduler.schedule(Trail.SILENT), "once for each report");
     }
 }

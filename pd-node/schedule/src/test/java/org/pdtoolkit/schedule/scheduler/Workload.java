@@ -76,7 +76,7 @@ final class Workload {
                         0);
         Region report = region.toBuilder().flow(flow).build();
         cluster.regions().put(report);
-        cluster.hot().regionReported(report);
+        cluster.hot().onRegionHeartbeat(report);
     }
 
     /** Returns the total read or write load of a store's peers. */
@@ -142,6 +142,6 @@ final class Workload {
         StoreReads more =
                 new StoreReads((long) read.queries() * STORE_SECONDS, (long) read.cpu(), peers);
         store.heartbeat(stats.with(more), cluster.now());
-        cluster.hot().storeReported(id, stats.with(more));
+        cluster.hot().onStoreHeartbeat(id, stats.with(more));
     }
 }

@@ -14,7 +14,7 @@ enum PlantedBug {
      */
     ROOM_GOES_UNNOTICED(
             "never converges",
-            patch("checker/FineRegions.java", "&& open(store) == place.open", "")),
+            patch("checker/RuleFitCache.java", "&& open(store) == place.open", "")),
     OLD_REPORTS_COUNT(
             "went back",
             patch("region/RegionIndex.java", "oldTerm || epoch.behind(known.epoch())", "false"),
@@ -36,9 +36,9 @@ enum PlantedBug {
     NOTHING_IS_TOLERATED(
             "never converges",
             patch(
-                    "scheduler/Balance.java",
-                    "-weighed(store.id()) - tolerated",
-                    "weighed(store.id()) + 3 * tolerated")),
+                    "scheduler/BalanceScorer.java",
+                    "-weightedInfluence(store.id()) - tolerated",
+                    "weightedInfluence(store.id()) + 3 * tolerated")),
     BUCKETS_STAY_EMPTY(
             "never converges",
             patch("store/StoreLimits.java", ".has(cost, now.getAsLong())", ".has(1_000_000, 0)")),
@@ -64,8 +64,8 @@ enum PlantedBug {
     NEVER_PREPARED(
             "never converges",
             patch(
-                    "checker/Readiness.java",
-                    "ready = cluster.now() - startedAt > PATIENCE_MILLIS || heardEnough();",
+                    "checker/PrepareChecker.java",
+                    "ready = cluster.now() - startedAt > TIMEOUT_MILLIS || hasEnoughHeartbeats();",
                     "")),
     OVERLAPPED_REGIONS_STAY(
             "", patch("region/RegionIndex.java", "overlapped.forEach(this::forget);", "")),

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.schedule.PlayedRegion;
+import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -25,7 +25,7 @@ final class SimWorld {
     /** The distance between the start keys of adjacent regions. Regions split at integer keys. */
     private static final int KEYS = 1 << 20;
 
-    final Map<Long, PlayedRegion> regions = new TreeMap<>();
+    final Map<Long, SimulatedRegion> regions = new TreeMap<>();
 
     /** The time at which each dead store stopped, by store id. */
     final Map<Long, Long> dead = new TreeMap<>();
@@ -82,12 +82,12 @@ final class SimWorld {
     }
 
     private void add(Region region) {
-        regions.put(region.id(), new PlayedRegion(region, this::alive));
+        regions.put(region.id(), new SimulatedRegion(region, this::alive));
     }
 
     /** Returns the heartbeat that the region's leader would send, or null if it has no leader. */
     Region report(long id) {
-        PlayedRegion region = regions.get(id);
+        SimulatedRegion region = regions.get(id);
         if (region == null || !alive(region.leader())) {
             return null;
         }
@@ -121,7 +121,7 @@ final class SimWorld {
         return moved;
     }
 
-    boolean leadAny(PlayedRegion region) {
+    boolean leadAny(SimulatedRegion region) {
         List<Peer> peers = new ArrayList<>(region.report(now).peers());
         while (!peers.isEmpty()) {
             if (region.lead(peers.remove(random.nextInt(peers.size())).storeId(), now)) {
@@ -132,9 +132,9 @@ final class SimWorld {
     }
 
     /** Executes a command. Returns the ids of the regions that changed. */
-    List<Long> obey(Command command) {
+    List<Long> execute(Command command) {
         long id = command.region().id();
-        PlayedRegion region = regions.get(id);
+        SimulatedRegion region = regions.get(id);
         if (region == null || !alive(region.leader())) {
             return List.of();
         }
@@ -146,7 +146,7 @@ final class SimWorld {
         }
         long size = region.report(now).flow().sizeMib();
         long copied = now + 1_000 + size * 1_000 / MIB_PER_SECOND + random.nextInt(20_000);
-        return region.obey(command, now, copied) ? List.of(id) : List.of();
+        return region.execute(command, now, copied) ? List.of(id) : List.of();
     }
 
     /**

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.pdtoolkit.schedule.PlayedRegion;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.option.Setting;
@@ -155,7 +155,7 @@ final class Simulation {
             takeOut(1 + (long) random.nextInt(stores.size()));
         }
         if (random.nextInt(80) == 0) {
-            PlayedRegion region = anyRegion();
+            SimulatedRegion region = anyRegion();
             if (world.alive(region.leader())) {
                 world.leadAny(region);
             }
@@ -170,8 +170,8 @@ final class Simulation {
         }
     }
 
-    private PlayedRegion anyRegion() {
-        List<PlayedRegion> all = List.copyOf(world.regions.values());
+    private SimulatedRegion anyRegion() {
+        List<SimulatedRegion> all = List.copyOf(world.regions.values());
         return all.get(random.nextInt(all.size()));
     }
 
@@ -246,9 +246,9 @@ final class Simulation {
     }
 
     private void obey(Command command) {
-        PlayedRegion region = world.regions.get(command.region().id());
+        SimulatedRegion region = world.regions.get(command.region().id());
         boolean before = region != null && region.quorum(now);
-        List<Long> changed = world.obey(command);
+        List<Long> changed = world.execute(command);
         changed.forEach(reportedAt::remove);
         if (before && world.regions.containsValue(region) && !region.quorum(now)) {
             violation =

@@ -82,7 +82,7 @@ class StoreLimitsTest {
         assertEquals(List.of(100L, 0L, 0L, 0L), used());
         assertTrue(begin(Change.SEND_SNAPSHOT, 200, Priority.HIGH));
         assertEquals(List.of(100L, 200L, 0L, 0L), used());
-        limits.giveBack(1, Change.SEND_SNAPSHOT, 250);
+        limits.release(1, Change.SEND_SNAPSHOT, 250);
         assertEquals(List.of(50L, 0L, 0L, 0L), used());
     }
 

@@ -37,17 +37,17 @@ abstract class Client {
 
     void start() {
         stopped = false;
-        again();
+        scheduleNext();
     }
 
     void stop() {
         stopped = true;
     }
 
-    /** Sends the next request. Its completion must call {@link #again}. */
+    /** Sends the next request. Its completion must call {@link #scheduleNext}. */
     protected abstract void next(Node target);
 
-    protected final void again() {
+    protected final void scheduleNext() {
         world.at(
                 world.between(World.MILLI / 10, pause),
                 "client",
@@ -101,7 +101,7 @@ abstract class Client {
                                 (result, failure) -> {
                                     if (life == target.life()) {
                                         if (failure == null) {
-                                            target.answers(asked);
+                                            target.checkMayServe(asked);
                                         }
                                         world.at(
                                                 delay(),

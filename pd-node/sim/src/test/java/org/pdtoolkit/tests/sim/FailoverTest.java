@@ -154,7 +154,7 @@ class FailoverTest {
     }
 
     @Test
-    void aDeadLeaderIsReplacedAsSoonAsNobodyOwesItAnything() {
+    void aDeadLeaderIsReplacedOnceThePromisesExpire() {
         assertAtMost(8, 9, sorted(3, (cluster, leader) -> leader.kill()));
         assertAtMost(8, 12, sorted(5, (cluster, leader) -> leader.kill()));
     }
@@ -194,7 +194,7 @@ class FailoverTest {
     @Test
     void pausesOfAnyMemberCostNoLeader() {
         assertKeepsItsLeader(
-                (cluster, node) -> node.pause(cluster.world.magnitude(World.MILLI, 7 * TICK)));
+                (cluster, node) -> node.pause(cluster.world.logUniform(World.MILLI, 7 * TICK)));
     }
 
     @Test
@@ -203,7 +203,7 @@ class FailoverTest {
                 (cluster, node) -> {
                     node.slowDisk = 0.5;
                     node.slowDiskMax = TICK;
-                    node.stickDisk(cluster.world.magnitude(World.MILLI, 6 * TICK));
+                    node.stickDisk(cluster.world.logUniform(World.MILLI, 6 * TICK));
                 });
     }
 

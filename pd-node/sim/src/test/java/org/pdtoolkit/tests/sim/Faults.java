@@ -9,17 +9,17 @@ final class Faults {
     private final List<Node> nodes;
 
     /** {@code null} if the run has no membership changes. */
-    private final Census census;
+    private final QuorumGuard census;
 
     private final long paceMax;
     private boolean over;
 
-    Faults(World world, Network network, List<Node> nodes, Census census) {
+    Faults(World world, Network network, List<Node> nodes, QuorumGuard census) {
         this.world = world;
         this.network = network;
         this.nodes = nodes;
         this.census = census;
-        this.paceMax = world.magnitude(World.SECOND / 2, 6 * World.SECOND);
+        this.paceMax = world.logUniform(World.SECOND / 2, 6 * World.SECOND);
     }
 
     /** Sets the background fault rates for this run, then starts injecting faults. */
@@ -27,12 +27,12 @@ final class Faults {
         network.loss = world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1;
         network.repeat = world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1;
         network.late = world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1;
-        nodes.forEach(this::surround);
+        nodes.forEach(this::setBackgroundFaults);
         again();
     }
 
     /** Sets one member's background faults: clock skew, disk latency and thread stalls. */
-    void surround(Node node) {
+    void setBackgroundFaults(Node node) {
         if (!over) {
             node.clockRate = 1 + (world.random.nextDouble() - 0.5) / 50;
             node.wallOffsetMillis = world.between(-500, 500);
@@ -48,7 +48,7 @@ final class Faults {
                 "fault",
                 () -> {
                     if (!over) {
-                        happen();
+                        injectFault();
                         again();
                     }
                 });
@@ -81,7 +81,7 @@ final class Faults {
         return anyNode();
     }
 
-    private void happen() {
+    private void injectFault() {
         Node node = victim();
         switch (world.random.nextInt(20)) {
             case 0, 1 -> {
@@ -106,7 +106,7 @@ final class Faults {
             case 12 -> jump(node);
             case 13 -> {
                 world.count("fault.stuck disk");
-                node.stickDisk(world.magnitude(10 * World.MILLI, 8 * World.SECOND));
+                node.stickDisk(world.logUniform(10 * World.MILLI, 8 * World.SECOND));
             }
             case 14 -> slowDown(node);
             case 15 -> diskError(node);
@@ -117,7 +117,7 @@ final class Faults {
     }
 
     private void restartLater(Node node) {
-        world.at(world.magnitude(World.MILLI, 6 * World.SECOND), "restart", node::start);
+        world.at(world.logUniform(World.MILLI, 6 * World.SECOND), "restart", node::start);
     }
 
     private void killAll() {
@@ -133,7 +133,7 @@ final class Faults {
     }
 
     private long someTime() {
-        return world.magnitude(50 * World.MILLI, 8 * World.SECOND);
+        return world.logUniform(50 * World.MILLI, 8 * World.SECOND);
     }
 
     private void isolate(Node node) {
@@ -183,13 +183,13 @@ final class Faults {
     private void pause(Node node) {
         if (node.isRunning()) {
             world.count("fault.pause");
-            node.pause(world.magnitude(5 * World.MILLI, 20 * World.SECOND));
+            node.pause(world.logUniform(5 * World.MILLI, 20 * World.SECOND));
         }
     }
 
     private void jump(Node node) {
         world.count("fault.clock jump");
-        long millis = world.magnitude(10, 7_200_000);
+        long millis = world.logUniform(10, 7_200_000);
         node.wallOffsetMillis += world.chance(0.5) ? millis : -millis;
     }
 
@@ -198,7 +198,7 @@ final class Faults {
         double before = node.slowDisk;
         long longestBefore = node.slowDiskMax;
         node.slowDisk = 0.5;
-        node.slowDiskMax = world.magnitude(10 * World.MILLI, World.SECOND);
+        node.slowDiskMax = world.logUniform(10 * World.MILLI, World.SECOND);
         world.at(
                 someTime(),
                 "disk",
@@ -257,7 +257,7 @@ final class Faults {
         if (world.chance(0.4)) {
             // Isolate the old leader, which may have sent TimeoutNow but will not learn the result.
             world.at(
-                    world.magnitude(World.MILLI, 100 * World.MILLI),
+                    world.logUniform(World.MILLI, 100 * World.MILLI),
                     "cut off",
                     () -> {
                         if (!over) {

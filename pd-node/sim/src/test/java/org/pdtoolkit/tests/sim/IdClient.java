@@ -24,7 +24,7 @@ final class IdClient extends Client {
                     if (failure == null) {
                         note(last - count + 1, last);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 

@@ -108,7 +108,7 @@ final class KvClient extends Client {
                         history.of(key).read(start, world.now(), seen[key]);
                         history.answered++;
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -126,7 +126,7 @@ final class KvClient extends Client {
                     } else if (outcomeUnknown(failure)) {
                         history.of(key).write(start, RegisterHistory.NEVER, value);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -144,7 +144,7 @@ final class KvClient extends Client {
                     } else if (outcomeUnknown(failure)) {
                         history.of(key).write(start, RegisterHistory.NEVER, RegisterHistory.ABSENT);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -180,7 +180,7 @@ final class KvClient extends Client {
                         world.check(seen[key] != expected, "a compare failed on what it asked for");
                         history.answered++;
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 

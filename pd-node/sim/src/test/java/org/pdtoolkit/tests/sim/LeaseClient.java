@@ -38,7 +38,7 @@ final class LeaseClient extends Client {
             look(target);
         } else if (world.chance(0.03)) {
             forget();
-            again();
+            scheduleNext();
         } else {
             renew(target);
         }
@@ -59,7 +59,7 @@ final class LeaseClient extends Client {
                         key = Bytes.utf8("leased" + number + '/' + lease);
                         goodUntil = 0;
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -75,7 +75,7 @@ final class LeaseClient extends Client {
                     } else {
                         forget();
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -94,7 +94,7 @@ final class LeaseClient extends Client {
                         world.check(world.now() > goodUntil, "lease gone before its time");
                         forget();
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -113,7 +113,7 @@ final class LeaseClient extends Client {
                             forget();
                         }
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 }

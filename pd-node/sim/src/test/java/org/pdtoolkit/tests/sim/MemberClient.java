@@ -10,8 +10,8 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges.Changed;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.ColdStart;
-import org.pdtoolkit.tests.sim.Census.Kind;
-import org.pdtoolkit.tests.sim.Census.Step;
+import org.pdtoolkit.tests.sim.QuorumGuard.Kind;
+import org.pdtoolkit.tests.sim.QuorumGuard.Step;
 
 /** A simulated operator that adds, promotes, moves, replaces and removes members. */
 final class MemberClient extends Client {
@@ -20,7 +20,7 @@ final class MemberClient extends Client {
     private static final long START_DELAY_MAX = 3 * World.SECOND;
 
     /** Creates the node for an added member. */
-    interface Newcomers {
+    interface NodeFactory {
         Node create(String name, ColdStart.Joining joining);
     }
 
@@ -28,8 +28,8 @@ final class MemberClient extends Client {
     private record Made(long id, List<String> urls, long second) {}
 
     private final MemberHistory history;
-    private final Census census;
-    private final Newcomers newcomers;
+    private final QuorumGuard census;
+    private final NodeFactory newcomers;
     private final boolean strict;
     private final List<Made> made = new ArrayList<>();
     private int names;
@@ -46,10 +46,10 @@ final class MemberClient extends Client {
             World world,
             List<Node> nodes,
             MemberHistory history,
-            Census census,
-            Newcomers newcomers,
+            QuorumGuard census,
+            NodeFactory newcomers,
             boolean strict) {
-        super(world, nodes, world.magnitude(100 * World.MILLI, 3 * World.SECOND));
+        super(world, nodes, world.logUniform(100 * World.MILLI, 3 * World.SECOND));
         this.history = history;
         this.census = census;
         this.newcomers = newcomers;
@@ -75,7 +75,7 @@ final class MemberClient extends Client {
         if (latest == null || nodes.stream().anyMatch(MemberClient::isYetToStart)) {
             // Wait until all initial members have started, so that none is mistaken for a failed
             // member.
-            again();
+            scheduleNext();
             return;
         }
         for (Member member : latest.members()) {
@@ -135,8 +135,8 @@ final class MemberClient extends Client {
         Node node = census.nodeOf(broken.id());
         if (node == null && broken.name().isEmpty() && !tidying && world.chance(0.5)) {
             world.count("member.late start");
-            welcome(target, broken, history.latest().members(), "late" + ++names);
-            again();
+            startJoiningNode(target, broken, history.latest().members(), "late" + ++names);
+            scheduleNext();
         } else {
             vacancy = node == null || tidying ? null : node.name;
             carryOut(target, new Step(Kind.REMOVE, broken.id()));
@@ -155,7 +155,7 @@ final class MemberClient extends Client {
             Node leader = nodes.stream().filter(Node::serving).findFirst().orElse(target);
             attempt(target, new Step(Kind.REMOVE, leader.memberId()));
         } else if (dice < 64) {
-            comeBack(target);
+            tryReusingRemovedId(target);
         } else if (dice < 70) {
             tryForbidden(target);
         } else if (dice < 76) {
@@ -197,7 +197,7 @@ final class MemberClient extends Client {
                                                 + ": "
                                                 + list);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -234,7 +234,7 @@ final class MemberClient extends Client {
                             census.pending(null);
                         }
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -278,27 +278,27 @@ final class MemberClient extends Client {
                     if (failure == null) {
                         done(target, kind, known, changed.members());
                         made.add(new Made(changed.member().id(), List.of(url), second[0]));
-                        welcome(target, changed.member(), changed.members(), name);
+                        startJoiningNode(target, changed.member(), changed.members(), name);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 
-    private void welcome(Node target, Member member, List<Member> members, String name) {
+    private void startJoiningNode(Node target, Member member, List<Member> members, String name) {
         Node told = target.runtime() == null ? nodes.get(0) : target;
         Node node =
                 newcomers.create(
                         name,
                         new ColdStart.Joining(told.runtime().raftClusterId(), member, members));
         nodes.add(node);
-        world.at(world.magnitude(World.MILLI, START_DELAY_MAX), "start", node::start);
+        world.at(world.logUniform(World.MILLI, START_DELAY_MAX), "start", node::start);
     }
 
     /**
      * Tries to add a member with the id of a removed one, by setting the clock back to its
      * creation.
      */
-    private void comeBack(Node target) {
+    private void tryReusingRemovedId(Node target) {
         List<Made> removed = made.stream().filter(m -> history.isRemoved(m.id())).toList();
         if (removed.isEmpty()) {
             list(target);
@@ -320,7 +320,7 @@ final class MemberClient extends Client {
                 (changed, failure) -> {
                     world.check(failure != null, () -> "a removed id was given again: " + changed);
                     unknown(Kind.ADD_LEARNER, failure);
-                    again();
+                    scheduleNext();
                 });
     }
 
@@ -351,7 +351,7 @@ final class MemberClient extends Client {
                             () -> target.name + " would change " + members);
                     return answer;
                 },
-                (changed, failure) -> again());
+                (changed, failure) -> scheduleNext());
     }
 
     private static long startedOf(List<Member> voters) {

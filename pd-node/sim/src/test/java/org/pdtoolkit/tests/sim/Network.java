@@ -80,12 +80,12 @@ final class Network {
 
     long delay() {
         return late > 0 && world.chance(late)
-                ? world.magnitude(DELAY_MIN, LATE_MAX)
+                ? world.logUniform(DELAY_MIN, LATE_MAX)
                 : world.between(DELAY_MIN, DELAY_MAX);
     }
 
     /** Reconnects {@code node} to its peers. A peer that knows of its removal reports it. */
-    void greet(Node node) {
+    void reconnect(Node node) {
         long id = node.memberId();
         for (Node other : List.copyOf(byMember.values())) {
             if (other != node
@@ -93,7 +93,7 @@ final class Network {
                     && !other.isPaused()
                     && !isCut(node, other)
                     && !isCut(other, node)
-                    && other.handler.isDismissed(id)) {
+                    && other.handler.shouldRejectAsRemoved(id)) {
                 node.handler.onRemoved(other.memberId());
             }
         }
@@ -241,7 +241,8 @@ final class Network {
                         world.trace(message.index() * 31 + message.term());
                         to.arrive(
                                 () -> {
-                                    boolean removed = to.handler.isDismissed(message.from());
+                                    boolean removed =
+                                            to.handler.shouldRejectAsRemoved(message.from());
                                     // A connection from before the removal may still be open.
                                     if (!removed || world.chance(0.5)) {
                                         // The real transport reports the promise in the handshake,

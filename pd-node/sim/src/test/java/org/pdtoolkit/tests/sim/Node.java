@@ -396,18 +396,18 @@ final class Node {
     /**
      * Periodically reconnects to the peers, which report a removal. Old connections may stay open.
      */
-    void greet(long period) {
+    void reconnectPeriodically(long period) {
         world.at(
                 world.between(period / 2, period),
                 "greeting",
                 () -> {
-                    arrive(() -> network.greet(this));
-                    greet(period);
+                    arrive(() -> network.reconnect(this));
+                    reconnectPeriodically(period);
                 });
     }
 
     /** Checks that this member was allowed to serve a request sent at {@code asked}. */
-    void answers(long asked) {
+    void checkMayServe(long asked) {
         invariants.history().checkMayAnswer(this, asked);
     }
 
@@ -436,7 +436,7 @@ final class Node {
         call(
                 mine,
                 () -> {
-                    slot.worker.turn();
+                    slot.worker.runOnce();
                     slot.busy = false;
                 });
     }
@@ -542,7 +542,7 @@ final class Node {
         if (stuckUntil > world.now()) {
             block(stuckUntil - world.now());
         } else if (slowDisk > 0 && world.chance(slowDisk)) {
-            block(world.magnitude(World.MICRO, slowDiskMax));
+            block(world.logUniform(World.MICRO, slowDiskMax));
         }
     }
 
@@ -557,7 +557,7 @@ final class Node {
     private void maybeStall() {
         if (!observing && stalls > 0 && world.chance(stalls)) {
             world.count("fault.stalled thread");
-            block(world.magnitude(World.MILLI, 8 * World.SECOND));
+            block(world.logUniform(World.MILLI, 8 * World.SECOND));
         }
     }
 

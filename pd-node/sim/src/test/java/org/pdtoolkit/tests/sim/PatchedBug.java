@@ -51,12 +51,12 @@ enum PatchedBug {
 
     /** Members that have not applied the removal yet still need the removed member's vote. */
     REMOVED_MEMBER_LEAVES_AT_ONCE(
-            325, member("Removal.java", "if (mostKnow()", "if (true || mostKnow()")),
+            325, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
 
     /** A removed leader keeps serving requests. */
     REMOVED_LEADER_GOES_ON(
             member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
-            member("Removal.java", "sinceNanos.compareAndSet(0, context.now() | 1)", "false"));
+            member("RemovalShutdown.java", "sinceNanos.compareAndSet(0, context.now() | 1)", "false"));
 
     private final long firstSeed;
     private final List<Patch> patches;

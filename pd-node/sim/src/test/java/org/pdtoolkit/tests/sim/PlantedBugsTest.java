@@ -52,7 +52,7 @@ class PlantedBugsTest {
     }
 
     @Test
-    void theUnchangedProductIsNotAccused() {
+    void theUnchangedProductPasses() {
         assertEquals(NONE, search(List.of(), 1, 3));
     }
 

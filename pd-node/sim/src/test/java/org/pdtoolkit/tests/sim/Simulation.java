@@ -44,7 +44,7 @@ final class Simulation {
     private final List<Watcher> watchers = new ArrayList<>();
 
     /** {@code null} if the run has no membership changes, like {@link #members}. */
-    private final Census census;
+    private final QuorumGuard census;
 
     private final MemberClient members;
 
@@ -65,7 +65,7 @@ final class Simulation {
                         founders,
                         new ReconfigurationRules(strict, 1),
                         world.chance(0.3),
-                        world.magnitude(30, 2_000),
+                        world.logUniform(30, 2_000),
                         world.between(1, 50),
                         compaction,
                         mutation);
@@ -75,7 +75,7 @@ final class Simulation {
         for (int i = 1; i <= options.size(); i++) {
             nodes.add(node(options.nameOf(i), options::founding));
         }
-        census = changing ? new Census(history, nodes) : null;
+        census = changing ? new QuorumGuard(history, nodes) : null;
         faults = new Faults(world, network, nodes, census);
         for (int i = 0; i < KV_CLIENTS; i++) {
             clients.add(new KvClient(world, nodes, calls));
@@ -103,8 +103,8 @@ final class Simulation {
 
     private Node newcomer(String name, ColdStart.Joining joining) {
         Node node = node(name, new Node.Newcomer(joining));
-        faults.surround(node);
-        node.greet(World.SECOND);
+        faults.setBackgroundFaults(node);
+        node.reconnectPeriodically(World.SECOND);
         return node;
     }
 
@@ -128,11 +128,11 @@ final class Simulation {
         clients.forEach(Client::start);
         if (members != null) {
             members.start();
-            nodes.forEach(node -> node.greet(World.SECOND));
+            nodes.forEach(node -> node.reconnectPeriodically(World.SECOND));
         }
         watchers.forEach(Watcher::start);
         world.at(world.between(0, 4 * World.SECOND), "faults", faults::start);
-        world.runFor(world.magnitude(TROUBLE_MIN, TROUBLE_MAX));
+        world.runFor(world.logUniform(TROUBLE_MIN, TROUBLE_MAX));
         heal();
         checkHistories();
     }
@@ -141,7 +141,7 @@ final class Simulation {
         Node first = null;
         for (Node node : nodes) {
             if (node.serving()) {
-                node.answers(world.now());
+                node.checkMayServe(world.now());
                 Node other = first;
                 world.check(other == null, () -> other + " and " + node + " both serve");
                 first = node;

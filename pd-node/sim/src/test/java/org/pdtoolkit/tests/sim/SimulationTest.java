@@ -47,7 +47,7 @@ class SimulationTest {
             return;
         }
         runAll(1, SEEDS);
-        for (Census.Kind kind : Census.Kind.values()) {
+        for (QuorumGuard.Kind kind : QuorumGuard.Kind.values()) {
             String what = "op.member " + kind;
             assertTrue(counts.getOrDefault(what, 0L) > SEEDS / 20, "hardly any " + what);
         }
@@ -83,7 +83,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void oneSeedIsOneHistory(long seed) {
+    void aSeedIsDeterministic(long seed) {
         assertEquals(run(seed), run(seed));
     }
 

@@ -32,7 +32,7 @@ final class TsoClient extends Client {
                     if (failure == null) {
                         history.add(start, world.now(), last - count + 1, last);
                     }
-                    again();
+                    scheduleNext();
                 });
     }
 

@@ -81,7 +81,7 @@ final class World {
     }
 
     /** Returns a log-uniformly distributed duration in {@code [from, until)}. */
-    long magnitude(long from, long until) {
+    long logUniform(long from, long until) {
         return (long) (from * Math.pow((double) until / from, random.nextDouble()));
     }
 

@@ -91,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
             DataDirectory directory = lock(path);
             boolean ready = false;
             try {
-                directory.bringTo(formats);
+                directory.migrate(formats);
                 ready = true;
                 return directory;
             } finally {
@@ -117,7 +117,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             channel = DurableFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (channel.tryLock() == null) {
-                throw locked(path, holder(file));
+                throw locked(path, readHolderPid(file));
             }
             channel.truncate(0);
             String holder = ProcessHandle.current().pid() + "\n";
@@ -142,7 +142,7 @@ public final class DataDirectory implements AutoCloseable {
                         + ". Stop that process, or choose another data directory");
     }
 
-    private static String holder(Path file) {
+    private static String readHolderPid(Path file) {
         try {
             if (Files.size(file) > HOLDER_BYTES_MAX) {
                 return "";
@@ -153,7 +153,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private void bringTo(Formats formats) throws IOException {
+    private void migrate(Formats formats) throws IOException {
         StorageFormat current = formats.current();
         Optional<StorageFormat> marked = StorageFormat.of(path);
         int version =

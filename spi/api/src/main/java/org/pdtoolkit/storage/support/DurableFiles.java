@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public final class DurableFiles {
     /** With less free space than this, a failed write is attributed to a full disk. */
-    private static final long ROOM_BYTES_MIN = 1 << 20;
+    private static final long FREE_BYTES_MIN = 1 << 20;
 
     /** The suffix of incomplete files. Such files can be deleted after a crash. */
     public static final String TEMPORARY = ".tmp";
@@ -126,6 +126,6 @@ public final class DurableFiles {
             return true;
         }
         boolean broken = message.contains("Input/output error");
-        return !broken && freeBytes < Math.max(bytes, ROOM_BYTES_MIN);
+        return !broken && freeBytes < Math.max(bytes, FREE_BYTES_MIN);
     }
 }

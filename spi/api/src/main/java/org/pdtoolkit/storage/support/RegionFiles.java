@@ -74,7 +74,7 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
         }
         try {
             work.run();
-        } catch (RegionLog.NoRoom e) {
+        } catch (RegionLog.NoSpaceException e) {
             throw new StorageException.Full(
                     directory + ": no space left on device. Free space and retry", e);
         } catch (IOException e) {
@@ -125,15 +125,15 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
                         log.write(write.id(), write.value());
                     }
                     log.flush();
-                    copy(log.totalBytes() - before);
+                    compact(log.totalBytes() - before);
                 });
     }
 
     /** Continues compaction by an amount proportional to {@code bytesWritten}. */
-    private void copy(long bytesWritten) throws IOException {
+    private void compact(long bytesWritten) throws IOException {
         long left = Math.max(partBytes / SLICES, bytesWritten * SLICE_FACTOR);
         try {
-            while (left > 0 && (copied != null || startCopying())) {
+            while (left > 0 && (copied != null || startCompaction())) {
                 int record = nextCopy;
                 for (; record < copied.count() && left > 0; record++) {
                     log.copy(copying, copied, record);
@@ -146,12 +146,12 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
                     copied = null;
                 }
             }
-        } catch (RegionLog.NoRoom later) {
+        } catch (RegionLog.NoSpaceException later) {
             return; // The caller's write succeeded; the next write retries compaction.
         }
     }
 
-    private boolean startCopying() throws IOException {
+    private boolean startCompaction() throws IOException {
         long live = log.totalBytes() - log.garbage();
         if (log.garbage() <= live + allowance || log.oldest() < 0) {
             return false;

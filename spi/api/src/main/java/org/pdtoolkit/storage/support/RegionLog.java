@@ -22,15 +22,15 @@ import org.pdtoolkit.storage.RegionStore;
  * <p>A file is synced before the next one is created, so a crash can tear only the newest file.
  * Writes take effect when {@link #flush} returns.
  *
- * <p>Not thread-safe. After an {@link IOException} other than {@link NoRoom}, the state of the
- * files is unknown.
+ * <p>Not thread-safe. After an {@link IOException} other than {@link NoSpaceException}, the state
+ * of the files is unknown.
  */
 final class RegionLog implements AutoCloseable {
     /** The disk is full. All writes since the last {@link #flush} were discarded. */
-    static final class NoRoom extends IOException {
+    static final class NoSpaceException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NoRoom(IOException cause) {
+        NoSpaceException(IOException cause) {
             super(cause.getMessage(), cause);
         }
     }
@@ -85,12 +85,12 @@ final class RegionLog implements AutoCloseable {
         for (int number : numbers) {
             boolean newest = log.parts.isEmpty();
             scan.read(log.path(number), number, newest);
-            log.take(number, scan, deleted, visitor);
+            log.indexFile(number, scan, deleted, visitor);
             if (newest) {
                 end = scan.end();
                 torn = scan.torn();
             }
-            if (scan.badPlaces() > 0) {
+            if (scan.corruptRanges() > 0) {
                 damaged.add(number);
             }
         }
@@ -127,7 +127,7 @@ final class RegionLog implements AutoCloseable {
         return directory.resolve(String.format("%07x.regions", number));
     }
 
-    private void take(
+    private void indexFile(
             int number, RegionScan scan, RegionIndex deleted, RegionStore.Visitor visitor) {
         Part part = new Part();
         part.bytes = scan.end();
@@ -138,7 +138,7 @@ final class RegionLog implements AutoCloseable {
                 continue;
             }
             long place = place(number, scan.start(i), scan.size(i));
-            if (scan.deletes(i)) {
+            if (scan.isTombstone(i)) {
                 deleted.put(id, place);
             } else {
                 index.put(id, place);
@@ -150,8 +150,8 @@ final class RegionLog implements AutoCloseable {
         parts.put(number, part);
         totalBytes += part.bytes;
         garbage += part.garbage;
-        if (scan.badPlaces() > 0) {
-            badPlaces += scan.badPlaces();
+        if (scan.corruptRanges() > 0) {
+            badPlaces += scan.corruptRanges();
             firstBad = path(number) + " at offset " + scan.firstBad();
         }
     }
@@ -241,7 +241,7 @@ final class RegionLog implements AutoCloseable {
                             StandardOpenOption.TRUNCATE_EXISTING,
                             StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw sorted(path, 0, e);
+            throw classify(path, 0, e);
         }
         try {
             DurableFiles.syncDirectory(directory);
@@ -255,8 +255,8 @@ final class RegionLog implements AutoCloseable {
         parts.put(number, new Part());
     }
 
-    private static IOException sorted(Path path, int bytes, IOException e) {
-        return DurableFiles.isOutOfSpace(path, bytes, e) ? new NoRoom(e) : e;
+    private static IOException classify(Path path, int bytes, IOException e) {
+        return DurableFiles.isOutOfSpace(path, bytes, e) ? new NoSpaceException(e) : e;
     }
 
     /** Writes the buffered records to the file, without fsync, and updates the index. */
@@ -267,11 +267,11 @@ final class RegionLog implements AutoCloseable {
                 at += channel.write(buffer, at);
             }
             buffer.flip();
-            count();
+            indexBufferedRecords();
             dirty |= bytes > 0;
         } catch (IOException e) {
-            IOException sorted = sorted(path(parts.lastKey()), bytes, e);
-            if (sorted instanceof NoRoom) {
+            IOException sorted = classify(path(parts.lastKey()), bytes, e);
+            if (sorted instanceof NoSpaceException) {
                 channel.truncate(tail);
                 channel.force(true); // Keeps the partial write from reappearing later.
             }
@@ -285,7 +285,7 @@ final class RegionLog implements AutoCloseable {
     }
 
     /** Updates the index and the byte counts for the buffered records just written at the tail. */
-    private void count() {
+    private void indexBufferedRecords() {
         int number = parts.isEmpty() ? 0 : parts.lastKey();
         for (int at = 0; at < buffer.limit(); ) {
             int length = RegionRecord.length(buffer, at);
@@ -327,7 +327,7 @@ final class RegionLog implements AutoCloseable {
             try {
                 append(0, RegionRecord.FORCED, null);
                 flush();
-            } catch (NoRoom full) {
+            } catch (NoSpaceException full) {
                 return; // The marker only helps to distinguish corruption from a torn tail.
             } finally {
                 dirty = false;
@@ -349,7 +349,7 @@ final class RegionLog implements AutoCloseable {
     void copy(int number, RegionScan scan, int record) throws IOException {
         long id = scan.id(record);
         long place = index.get(id);
-        if (scan.deletes(record)) {
+        if (scan.isTombstone(record)) {
             if (place == RegionIndex.NONE && number != parts.firstKey()) {
                 append(id, RegionRecord.DELETED, null); // An older file may hold the region.
             }
@@ -388,7 +388,7 @@ final class RegionLog implements AutoCloseable {
                 flush();
                 delete(number);
             }
-        } catch (NoRoom later) {
+        } catch (NoSpaceException later) {
             return; // The next load finds the corrupt files again and retries.
         }
     }

@@ -28,7 +28,7 @@ final class RegionScan {
     private int end;
     private boolean torn;
     private boolean unreadable;
-    private int badPlaces;
+    private int corruptRanges;
     private int firstBad;
 
     /**
@@ -39,7 +39,7 @@ final class RegionScan {
         count = 0;
         torn = false;
         unreadable = false;
-        badPlaces = 0;
+        corruptRanges = 0;
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             int size = (int) Math.min(channel.size(), Integer.MAX_VALUE - SLICE);
             if (content.capacity() < size) {
@@ -84,7 +84,7 @@ final class RegionScan {
                     break;
                 }
             }
-            if (badPlaces++ == 0) {
+            if (corruptRanges++ == 0) {
                 firstBad = at;
             }
             do {
@@ -131,12 +131,12 @@ final class RegionScan {
         return RegionRecord.id(content, starts[record]);
     }
 
-    boolean deletes(int record) {
+    boolean isTombstone(int record) {
         return RegionRecord.length(content, starts[record]) == RegionRecord.DELETED;
     }
 
     Bytes value(int record) {
-        return deletes(record) ? null : RegionRecord.value(content, starts[record]);
+        return isTombstone(record) ? null : RegionRecord.value(content, starts[record]);
     }
 
     /** Returns the size of a record in bytes. */
@@ -155,8 +155,8 @@ final class RegionScan {
     }
 
     /** Returns the number of corrupt ranges. */
-    int badPlaces() {
-        return badPlaces;
+    int corruptRanges() {
+        return corruptRanges;
     }
 
     /** Returns the offset of the first corrupt range. */

@@ -27,12 +27,12 @@ interface CrashRules extends KitSubject {
 
     @Test
     default void LOG_01_LOG_05_ORD_04_ORD_06_ORD_07_SNP_01_SNP_04_everyCut() {
-        everyCut(History.random(3, 70));
+        losePowerAtEveryStep(History.random(3, 70));
     }
 
     @Test
     default void SNP_04_deletedSnapshotsStayDeleted() throws IOException {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         SimulatedDisk disk = new SimulatedDisk();
         try (Storage storage = trial.open(disk)) {
             SnapshotStore store = storage.snapshots();
@@ -57,13 +57,13 @@ interface CrashRules extends KitSubject {
     @Test
     default void LOG_05_ORD_04_ORD_07_SNP_01_SNP_04_everyCutOfManyHistories() {
         for (long seed = 100; seed < 160; seed++) {
-            everyCut(History.random(seed, 120));
+            losePowerAtEveryStep(History.random(seed, 120));
         }
     }
 
-    private void everyCut(History history) {
-        Trial trial = new Trial(this);
-        SimulatedDisk whole = trial.whole(history);
+    private void losePowerAtEveryStep(History history) {
+        FaultHarness trial = new FaultHarness(this);
+        SimulatedDisk whole = trial.runToCompletion(history);
         assertEquals(
                 history.after(history.length()),
                 trial.recover(whole.afterPowerLoss(Survivors.NONE, 0), "no crash"));
@@ -81,7 +81,11 @@ interface CrashRules extends KitSubject {
                 doneBefore = done;
             }
             String where =
-                    "power loss at disk step " + cut + " in " + Trial.nameOf(history, done) + ", ";
+                    "power loss at disk step "
+                            + cut
+                            + " in "
+                            + FaultHarness.nameOf(history, done)
+                            + ", ";
             crashes.check(disk.afterKill(), where + "killed");
             crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), where + "unsynced writes lost");
             for (int i = 0; i < SEEDS_PER_CUT; i++) {
@@ -101,7 +105,7 @@ interface CrashRules extends KitSubject {
      * Opens the storage and loses power in one of the first disk steps, or right after opening if
      * opening takes fewer steps.
      */
-    private static void crashWhileRecovering(Trial trial, SimulatedDisk disk, long seed) {
+    private static void crashWhileRecovering(FaultHarness trial, SimulatedDisk disk, long seed) {
         disk.losePowerAt(1 + new Random(seed).nextInt(8));
         trial.run(History.none(), disk);
     }

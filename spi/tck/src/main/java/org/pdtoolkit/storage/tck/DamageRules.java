@@ -39,8 +39,8 @@ interface DamageRules extends KitSubject {
     }
 
     private void flipBits(History history, int opensMax) {
-        Trial trial = new Trial(this);
-        SimulatedDisk whole = trial.whole(history);
+        FaultHarness trial = new FaultHarness(this);
+        SimulatedDisk whole = trial.runToCompletion(history);
         Picture expected = history.after(history.length());
         Random random = new Random(4);
         int stride = stride(whole, opensMax);
@@ -70,18 +70,18 @@ interface DamageRules extends KitSubject {
 
     @Test
     default void STO_01_cutFilesShowAPrefixOrAreRefused() {
-        cutFiles(History.random(12, 25), 1 + opensOfADamageRule() / 5);
+        truncateFiles(History.random(12, 25), 1 + opensOfADamageRule() / 5);
     }
 
     @Tag("long")
     @Test
     default void STO_01_filesCutAnywhereShowAPrefixOrAreRefused() {
-        cutFiles(History.random(12, 40), Integer.MAX_VALUE);
+        truncateFiles(History.random(12, 40), Integer.MAX_VALUE);
     }
 
-    private void cutFiles(History history, int opensMax) {
-        Trial trial = new Trial(this);
-        SimulatedDisk whole = trial.whole(history);
+    private void truncateFiles(History history, int opensMax) {
+        FaultHarness trial = new FaultHarness(this);
+        SimulatedDisk whole = trial.runToCompletion(history);
         Random random = new Random(5);
         int stride = stride(whole, opensMax);
         for (Map.Entry<Path, Integer> file : whole.files().entrySet()) {
@@ -96,7 +96,7 @@ interface DamageRules extends KitSubject {
     }
 
     private static void assertPrefixOrRefusal(
-            Trial trial, History history, SimulatedDisk disk, String where) {
+            FaultHarness trial, History history, SimulatedDisk disk, String where) {
         Picture seen;
         try (Storage storage = trial.open(disk)) {
             seen = Picture.of(storage);

@@ -21,15 +21,16 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 interface FaultRules extends KitSubject {
     @Test
     default void STO_02_afterAFailureNothingMoreIsAccepted() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         History history = History.random(5, 60);
-        SimulatedDisk whole = trial.whole(history);
+        SimulatedDisk whole = trial.runToCompletion(history);
         for (int at = 1; at <= whole.steps(); at++) {
             KitCounts.FAULTS.incrementAndGet();
             SimulatedDisk disk = new SimulatedDisk();
             disk.failAt(at);
             int done = runToFailure(trial, history, disk);
-            String where = "I/O error at disk step " + at + " in " + Trial.nameOf(history, done);
+            String where =
+                    "I/O error at disk step " + at + " in " + FaultHarness.nameOf(history, done);
             trial.check(history, done, disk.afterKill(), where);
             trial.check(
                     history,
@@ -48,7 +49,7 @@ interface FaultRules extends KitSubject {
      * Runs the history until the first failure. Returns the number of completed steps, or -1 if
      * opening failed.
      */
-    private static int runToFailure(Trial trial, History history, SimulatedDisk disk) {
+    private static int runToFailure(FaultHarness trial, History history, SimulatedDisk disk) {
         Storage storage;
         try {
             storage = trial.open(disk);
@@ -63,14 +64,14 @@ interface FaultRules extends KitSubject {
                 if (!History.reopens(step)) {
                     assertStopped(storage);
                 }
-                Trial.closeFailed(storage);
+                FaultHarness.closeFailed(storage);
                 return done;
             } catch (UncheckedIOException snapshotStream) {
-                Trial.closeFailed(storage);
+                FaultHarness.closeFailed(storage);
                 return done;
             }
         }
-        Trial.closeFailed(storage);
+        FaultHarness.closeFailed(storage);
         return history.length();
     }
 
@@ -94,7 +95,7 @@ interface FaultRules extends KitSubject {
      */
     @Test
     default void LOG_03_anAppendThatChangesNothingAsksTheDiskAllTheSame() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         SimulatedDisk disk = new SimulatedDisk();
         Storage storage = trial.open(disk);
         storage.log().initialize(KitData.METADATA);
@@ -103,14 +104,14 @@ interface FaultRules extends KitSubject {
         assertThrows(
                 StorageException.Failed.class,
                 () -> storage.log().append(KitData.hard(1, 1, 0), List.of()));
-        Trial.closeFailed(storage);
+        FaultHarness.closeFailed(storage);
     }
 
     @Test
     default void STO_03_fullLeavesEverythingAsItWasAndTheCallCanBeRepeated() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         History history = History.random(6, 60);
-        SimulatedDisk whole = trial.whole(history);
+        SimulatedDisk whole = trial.runToCompletion(history);
         int refused = 0;
         for (int at = 1; at <= whole.steps(); at++) {
             KitCounts.FAULTS.incrementAndGet();
@@ -133,7 +134,8 @@ interface FaultRules extends KitSubject {
      * Runs the history, freeing space and retrying when the disk is full. Returns the number of
      * calls that failed.
      */
-    private static int runPastFull(Trial trial, History history, SimulatedDisk disk, String where) {
+    private static int runPastFull(
+            FaultHarness trial, History history, SimulatedDisk disk, String where) {
         Storage storage = null;
         int refusals = 0;
         for (int done = -1; done <= history.length(); ) {
@@ -162,9 +164,9 @@ interface FaultRules extends KitSubject {
 
     @Test
     default void STO_04_aReadThatFailsGivesNoAnswer() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         History history = History.random(13, 40);
-        SimulatedDisk whole = trial.whole(history);
+        SimulatedDisk whole = trial.runToCompletion(history);
         Picture expected = history.after(history.length());
         SimulatedDisk counted = whole.afterKill();
         try (Storage storage = trial.open(counted)) {
@@ -188,21 +190,21 @@ interface FaultRules extends KitSubject {
 
     @Test
     default void STO_05_aReadOnlyDiskIsRefusedByName() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         History history = History.random(14, 30);
-        for (SimulatedDisk disk : List.of(new SimulatedDisk(), trial.whole(history))) {
+        for (SimulatedDisk disk : List.of(new SimulatedDisk(), trial.runToCompletion(history))) {
             disk.turnReadOnly();
             for (int i = 0; i < 2; i++) {
                 StorageException refusal =
                         assertThrows(StorageException.Failed.class, () -> trial.open(disk));
-                assertTrue(refusal.getMessage().contains(Trial.HOME), refusal.getMessage());
+                assertTrue(refusal.getMessage().contains(FaultHarness.HOME), refusal.getMessage());
             }
         }
     }
 
     @Test
     default void STO_05_aDiskThatTurnsReadOnlyLosesNothing() {
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         History history = History.random(15, 60);
         for (int at = 1; at < history.length(); at++) {
             KitCounts.FAULTS.incrementAndGet();
@@ -217,7 +219,8 @@ interface FaultRules extends KitSubject {
      * Makes the disk read-only at history step {@code at} and runs until a step fails. Returns the
      * number of completed steps.
      */
-    private static int runToReadOnly(Trial trial, History history, int at, SimulatedDisk disk) {
+    private static int runToReadOnly(
+            FaultHarness trial, History history, int at, SimulatedDisk disk) {
         Storage storage = trial.open(disk);
         int done = 0;
         try {
@@ -228,7 +231,7 @@ interface FaultRules extends KitSubject {
                 storage = trial.perform(history.step(done), storage, disk);
             }
         } catch (StorageException.Failed | UncheckedIOException expected) {
-            Trial.closeFailed(storage);
+            FaultHarness.closeFailed(storage);
         }
         return done;
     }

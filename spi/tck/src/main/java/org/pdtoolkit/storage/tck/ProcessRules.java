@@ -43,7 +43,7 @@ interface ProcessRules extends KitSubject {
      * Returns the child's {@code OPEN} or {@code LOCKED} line, or its whole output if it exits
      * without printing either.
      */
-    private static String answer(Process process) throws IOException {
+    private static String readOpenResult(Process process) throws IOException {
         StringBuilder text = new StringBuilder();
         BufferedReader reader = process.inputReader();
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
@@ -63,7 +63,7 @@ interface ProcessRules extends KitSubject {
             assertThrows(StorageException.Locked.class, this::open);
             Process other = start();
             try {
-                assertEquals(KitProcess.LOCKED, answer(other));
+                assertEquals(KitProcess.LOCKED, readOpenResult(other));
             } finally {
                 other.destroyForcibly().waitFor();
             }
@@ -76,7 +76,7 @@ interface ProcessRules extends KitSubject {
         assumeDurable();
         Process other = start();
         try {
-            assertEquals(KitProcess.OPEN, answer(other));
+            assertEquals(KitProcess.OPEN, readOpenResult(other));
             StorageException refusal = assertThrows(StorageException.Locked.class, this::open);
             assertTrue(refusal.getMessage().contains(directory().toString()));
         } finally {

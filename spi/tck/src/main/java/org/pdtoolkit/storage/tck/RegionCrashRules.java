@@ -34,20 +34,20 @@ interface RegionCrashRules extends RegionRules {
 
     @Test
     default void RGN_02_everyCutLeavesAPrefix() {
-        everyCut(new RegionHistory(2, 70), 2);
+        losePowerAtEveryStep(new RegionHistory(2, 70), 2);
     }
 
     @Tag("long")
     @Test
     default void RGN_02_everyCutOfManyHistoriesLeavesAPrefix() {
         for (long seed = 200; seed < 230; seed++) {
-            everyCut(new RegionHistory(seed, 150), 4);
+            losePowerAtEveryStep(new RegionHistory(seed, 150), 4);
         }
     }
 
-    private void everyCut(RegionHistory history, int seedsPerCut) {
+    private void losePowerAtEveryStep(RegionHistory history, int seedsPerCut) {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         SimulatedDisk whole = new SimulatedDisk();
         history.check(trial, history.run(trial, whole), whole.afterKill(), "no crash");
         for (int cut = 1; cut <= whole.steps(); cut++) {
@@ -76,7 +76,7 @@ interface RegionCrashRules extends RegionRules {
         }
     }
 
-    private static void loadAndLosePower(Trial trial, SimulatedDisk disk) {
+    private static void loadAndLosePower(FaultHarness trial, SimulatedDisk disk) {
         Storage storage = null;
         try {
             storage = trial.open(disk);
@@ -86,12 +86,12 @@ interface RegionCrashRules extends RegionRules {
             if (!disk.lostPower()) {
                 throw e;
             }
-            Trial.closeDead(storage);
+            FaultHarness.closeAfterPowerLoss(storage);
         }
     }
 
     /** Returns the files that exist only because regions were written. */
-    private static Set<Path> regionFiles(Trial trial, SimulatedDisk whole) {
+    private static Set<Path> regionFiles(FaultHarness trial, SimulatedDisk whole) {
         SimulatedDisk without = new SimulatedDisk();
         trial.open(without).close();
         Set<String> common = new HashSet<>();
@@ -105,7 +105,7 @@ interface RegionCrashRules extends RegionRules {
     @Test
     default void RGN_03_aFlippedBitCostsOneRegionAtMostAndIsToldOnce() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         RegionHistory history = new RegionHistory(3, 40);
         SimulatedDisk whole = new SimulatedDisk();
         history.run(trial, whole);
@@ -119,7 +119,7 @@ interface RegionCrashRules extends RegionRules {
                 SimulatedDisk disk = whole.afterPowerLoss(Survivors.ALL, 0);
                 disk.flip(file, at, random.nextInt(8));
                 flips++;
-                if (damageIsTold(trial, history, disk, 1, file + " at offset " + at)) {
+                if (loadReportsCorruption(trial, history, disk, 1, file + " at offset " + at)) {
                     told++;
                 }
             }
@@ -136,7 +136,7 @@ interface RegionCrashRules extends RegionRules {
     @Test
     default void RGN_03_aFileCutAnywhereOrUnreadableNeverStopsTheStore() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         RegionHistory history = new RegionHistory(4, 40);
         SimulatedDisk whole = new SimulatedDisk();
         history.run(trial, whole);
@@ -147,7 +147,7 @@ interface RegionCrashRules extends RegionRules {
                 KitCounts.TRUNCATIONS.incrementAndGet();
                 SimulatedDisk disk = whole.afterPowerLoss(Survivors.ALL, 0);
                 disk.cut(file, cut);
-                damageIsTold(
+                loadReportsCorruption(
                         trial, history, disk, Integer.MAX_VALUE, file + " truncated to " + cut);
             }
         }
@@ -157,13 +157,17 @@ interface RegionCrashRules extends RegionRules {
      * Checks that a corrupt store loads only values that were once written, and that a later load
      * reports no corruption. Returns whether the first load reported it.
      */
-    private static boolean damageIsTold(
-            Trial trial, RegionHistory history, SimulatedDisk disk, int lossMax, String where) {
+    private static boolean loadReportsCorruption(
+            FaultHarness trial,
+            RegionHistory history,
+            SimulatedDisk disk,
+            int lossMax,
+            String where) {
         TreeMap<Long, Bytes> found = new TreeMap<>();
         RegionStore.Loaded first;
         try (Storage storage = trial.open(disk)) {
             first = storage.regions().load(found::put);
-            assertHeld(history, found, where);
+            assertEverWritten(history, found, where);
             Set<Map.Entry<Long, Bytes>> differing = new HashSet<>(history.last().entrySet());
             differing.removeAll(found.entrySet());
             Set<Long> ids = new HashSet<>(found.keySet());
@@ -183,7 +187,7 @@ interface RegionCrashRules extends RegionRules {
     @Test
     default void RGN_03_aFailedReadCostsRegionsOnly() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         RegionHistory history = new RegionHistory(8, 40);
         SimulatedDisk whole = new SimulatedDisk();
         history.run(trial, whole);
@@ -199,7 +203,7 @@ interface RegionCrashRules extends RegionRules {
             boolean told = false;
             try (Storage storage = trial.open(disk)) {
                 disk.failReadAt(read);
-                assertHeld(
+                assertEverWritten(
                         history,
                         RegionHistory.load(storage.regions()),
                         "I/O error at read " + read);
@@ -208,7 +212,7 @@ interface RegionCrashRules extends RegionRules {
             }
             try (Storage storage = trial.open(disk.afterPowerLoss(Survivors.NONE, 0))) {
                 TreeMap<Long, Bytes> left = RegionHistory.load(storage.regions());
-                assertHeld(history, left, "reopened after I/O error at read " + read);
+                assertEverWritten(history, left, "reopened after I/O error at read " + read);
                 assertTrue(
                         !told || left.equals(history.last()),
                         "regions were lost although load threw for read " + read);
@@ -216,15 +220,15 @@ interface RegionCrashRules extends RegionRules {
         }
     }
 
-    private static void assertHeld(
+    private static void assertEverWritten(
             RegionHistory history, TreeMap<Long, Bytes> found, String where) {
-        found.forEach((id, value) -> assertTrue(history.held(id, value), where + ": " + id));
+        found.forEach((id, value) -> assertTrue(history.everHad(id, value), where + ": " + id));
     }
 
     @Test
     default void RGN_05_aFailureStopsTheRegionsAndNothingElse() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         RegionHistory history = new RegionHistory(5, 30);
         Write write = new Write(1, Bytes.wrap(new byte[2000]));
         int failures = 0;
@@ -267,7 +271,7 @@ interface RegionCrashRules extends RegionRules {
     @Test
     default void RGN_07_afterFullTheCallCanBeRepeated() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         RegionHistory history = new RegionHistory(9, 60);
         SimulatedDisk whole = new SimulatedDisk();
         assertEquals(0, history.runPastFull(trial, whole));
@@ -293,7 +297,7 @@ interface RegionCrashRules extends RegionRules {
     @Test
     default void RGN_07_whatWasRefusedNeverFollowsALaterWrite() {
         assumeRegions();
-        Trial trial = new Trial(this);
+        FaultHarness trial = new FaultHarness(this);
         List<Write> refused = new ArrayList<>();
         for (long id = 1; id <= 9; id++) {
             refused.add(new Write(id, Bytes.utf8("refused")));
@@ -320,7 +324,7 @@ interface RegionCrashRules extends RegionRules {
      * Asserts that the store holds a prefix of the rejected writes, and that the later write
      * overrides them.
      */
-    private static void assertPrefix(Trial trial, SimulatedDisk disk, boolean written) {
+    private static void assertPrefix(FaultHarness trial, SimulatedDisk disk, boolean written) {
         try (Storage storage = trial.open(disk)) {
             TreeMap<Long, Bytes> found = RegionHistory.load(storage.regions());
             assertTrue(

@@ -106,7 +106,7 @@ final class RegionHistory {
     }
 
     /** Returns whether the region ever had this value. */
-    boolean held(long id, Bytes value) {
+    boolean everHad(long id, Bytes value) {
         return states.stream().anyMatch(state -> value.equals(state.get(id)));
     }
 
@@ -124,7 +124,7 @@ final class RegionHistory {
     }
 
     /** Runs the steps until they end or the disk loses power. */
-    Progress run(Trial trial, SimulatedDisk disk) {
+    Progress run(FaultHarness trial, SimulatedDisk disk) {
         Progress progress = new Progress();
         Storage storage = null;
         try {
@@ -149,7 +149,7 @@ final class RegionHistory {
             if (!disk.lostPower()) {
                 throw e;
             }
-            Trial.closeDead(storage);
+            FaultHarness.closeAfterPowerLoss(storage);
         }
         return progress;
     }
@@ -158,7 +158,7 @@ final class RegionHistory {
      * Runs all writes, freeing space and retrying when the disk is full. Returns the number of
      * calls that failed.
      */
-    int runPastFull(Trial trial, SimulatedDisk disk) {
+    int runPastFull(FaultHarness trial, SimulatedDisk disk) {
         int refusals = 0;
         try (Storage storage = trial.open(disk)) {
             for (Step step : steps) {
@@ -181,7 +181,7 @@ final class RegionHistory {
      * Asserts that {@code disk} holds an allowed prefix of the writes, and that the recovered store
      * accepts new writes.
      */
-    void check(Trial trial, Progress progress, SimulatedDisk disk, String where) {
+    void check(FaultHarness trial, Progress progress, SimulatedDisk disk, String where) {
         TreeMap<Long, Bytes> found;
         try (Storage storage = trial.open(disk)) {
             found = load(storage.regions());
@@ -206,7 +206,7 @@ final class RegionHistory {
         }
     }
 
-    private static TreeMap<Long, Bytes> loadFrom(Trial trial, SimulatedDisk disk) {
+    private static TreeMap<Long, Bytes> loadFrom(FaultHarness trial, SimulatedDisk disk) {
         try (Storage storage = trial.open(disk)) {
             return load(storage.regions());
         }

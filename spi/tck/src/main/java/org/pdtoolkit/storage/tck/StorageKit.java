@@ -32,7 +32,7 @@ public abstract class StorageKit
     }
 
     @BeforeAll
-    static void countFromNow() {
+    static void resetCounters() {
         KitCounts.reset();
     }
 
@@ -42,7 +42,7 @@ public abstract class StorageKit
     }
 
     @AfterAll
-    static void sayWhatWasTried(TestInfo info) {
+    static void printSummary(TestInfo info) {
         System.out.println(KitCounts.summary(info.getDisplayName()));
     }
 }

@@ -109,7 +109,7 @@ interface ViewRules extends KitSubject {
                         number + " is lower than the applied index of an earlier view, " + seen);
                 seen = number;
                 for (int look = random.nextInt(3); look >= 0; look--) {
-                    assertWhole(view, number);
+                    assertConsistent(view, number);
                     Thread.yield();
                 }
                 assertEquals(number, view.applied().index());
@@ -120,11 +120,11 @@ interface ViewRules extends KitSubject {
     private static void assertState(OrderedStore store, long number) {
         try (View view = store.view()) {
             assertEquals(number, view.applied().index());
-            assertWhole(view, number);
+            assertConsistent(view, number);
         }
     }
 
-    private static void assertWhole(View view, long number) {
+    private static void assertConsistent(View view, long number) {
         List<Pair> expected = new ArrayList<>();
         for (long key = 0; key < number % 23; key++) {
             expected.add(new Pair(KitData.key(key), Bytes.ofLong(number)));

@@ -41,11 +41,11 @@
  * and is reproducible.
  *
  * <p>Start with {@link org.pdtoolkit.storage.tck.StorageKit}, which lists the groups of rules.
- * {@code History} generates the calls, and {@link org.pdtoolkit.storage.tck.Trial} validates the
- * recovered state. {@link org.pdtoolkit.storage.tck.MemoryStorageProvider} is the reference backend
- * and also serves tests of other components. In this module's tests, the package {@code plain} is a
- * small example backend, and {@code PlantedFlawsTest} injects a bug for every rule into it and
- * checks that the kit detects the bug. See also {@code pd-node/docs/STORAGE.md}. This package may
- * import only the JDK, the SPI and JUnit.
+ * {@code History} generates the calls, and {@link org.pdtoolkit.storage.tck.FaultHarness} validates
+ * the recovered state. {@link org.pdtoolkit.storage.tck.MemoryStorageProvider} is the reference
+ * backend and also serves tests of other components. In this module's tests, the package {@code
+ * plain} is a small example backend, and {@code PlantedFlawsTest} injects a bug for every rule into
+ * it and checks that the kit detects the bug. See also {@code pd-node/docs/STORAGE.md}. This
+ * package may import only the JDK, the SPI and JUnit.
  */
 package org.pdtoolkit.storage.tck;

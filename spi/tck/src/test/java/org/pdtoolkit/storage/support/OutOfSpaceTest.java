@@ -23,7 +23,7 @@ class OutOfSpaceTest {
                     Eingabe-/Ausgabefehler                      | 1000000000 | 0     | false
                     Input/output error                          | 0          | 0     | false
                     """)
-    void isToldInEveryLanguage(String message, long free, long write, boolean full) {
+    void fullDiskIsDetectedInAnyLocale(String message, long free, long write, boolean full) {
         assertEquals(full, DurableFiles.isOutOfSpace(new IOException(message), free, write));
     }
 }

@@ -63,7 +63,7 @@ class RegionFilesTest {
      * overwritten.
      */
     @Test
-    void whatSurvivedBehindAHoleNeverComesBack() {
+    void recordsAfterALostBlockNeverReappear() {
         SimulatedDisk disk = new SimulatedDisk();
         try (RegionFiles files = open(disk, 1 << 20)) {
             files.write(puts(1, 2, FIRST_VALUE));
@@ -85,7 +85,7 @@ class RegionFilesTest {
     }
 
     @Test
-    void whatAFullDiskTookOfARefusedCallNeverComesBack() {
+    void partialWriteOnFullDiskNeverReappears() {
         SimulatedDisk disk = new SimulatedDisk();
         try (RegionFiles files = open(disk, 1 << 20)) {
             files.write(puts(1, 2, FIRST_VALUE));
@@ -120,7 +120,7 @@ class RegionFilesTest {
     }
 
     @Test
-    void aFailedReadCostsItsPartOfTheFile() {
+    void failedReadLosesOnlyThatPartOfTheFile() {
         SimulatedDisk disk = new SimulatedDisk();
         SimulatedDisk failing;
         try (RegionFiles files = open(disk, 16 << 20)) {
@@ -136,7 +136,7 @@ class RegionFilesTest {
     }
 
     @Test
-    void aRecordCountsOnlyWhereItWasWritten() throws IOException {
+    void misplacedRecordIsInvalid() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         try (RegionFiles files = open(disk, 1 << 20)) {
             files.write(puts(1, 9, BLOCK_VALUE));

@@ -42,7 +42,7 @@ final class OrderedBench {
 
     private static void fill(StorageProvider provider, Path directory, int keys, Report report)
             throws IOException {
-        long heapBefore = TwoProcesses.usedHeap();
+        long heapBefore = KillAndReopen.usedHeap();
         Storage storage = provider.open(directory, Map.of());
         OrderedStore store = storage.ordered();
         long started = System.nanoTime();
@@ -56,12 +56,12 @@ final class OrderedBench {
                 .number("puts_per_s", keys / Timing.seconds(started), 0)
                 .number(
                         "heap_bytes_per_pair",
-                        (TwoProcesses.usedHeap() - heapBefore) / (double) keys,
+                        (KillAndReopen.usedHeap() - heapBefore) / (double) keys,
                         0)
                 .number("disk_bytes_per_pair", store.usage().totalBytes() / (double) keys, 0)
                 .print();
         read(store, keys, provider.name(), report);
-        System.out.println(TwoProcesses.FILLED);
+        System.out.println(KillAndReopen.FILLED);
         Random random = new Random(2);
         for (long applied = keys; ; applied++) { // Runs until killed.
             commit(store, random.nextInt(keys), applied);
@@ -135,7 +135,7 @@ final class OrderedBench {
                     .text("backend", provider.name())
                     .number("keys", keys, 0)
                     .number("seconds", seconds, 2)
-                    .number("heap_mib", TwoProcesses.usedHeap() / (double) (1 << 20), 0)
+                    .number("heap_mib", KillAndReopen.usedHeap() / (double) (1 << 20), 0)
                     .number(
                             "disk_mib",
                             storage.ordered().usage().totalBytes() / (double) (1 << 20),

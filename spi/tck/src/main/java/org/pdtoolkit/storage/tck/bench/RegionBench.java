@@ -38,7 +38,7 @@ final class RegionBench {
 
     private static void fill(StorageProvider provider, Path directory, int regions, Report report)
             throws IOException {
-        long heapBefore = TwoProcesses.usedHeap();
+        long heapBefore = KillAndReopen.usedHeap();
         RegionStore store = provider.open(directory, Map.of()).regions();
         Random random = new Random(1);
         long started = System.nanoTime();
@@ -55,11 +55,11 @@ final class RegionBench {
                 .text("backend", provider.name())
                 .number("regions", regions, 0)
                 .number("seconds", seconds, 2)
-                .number("heap_mib", (TwoProcesses.usedHeap() - heapBefore) / MIB, 0)
+                .number("heap_mib", (KillAndReopen.usedHeap() - heapBefore) / MIB, 0)
                 .number("disk_mib", store.usage().totalBytes() / MIB, 0)
                 .print();
         change(store, regions, provider.name(), report);
-        System.out.println(TwoProcesses.FILLED);
+        System.out.println(KillAndReopen.FILLED);
         while (true) { // Runs until killed.
             store.write(List.of(region(1 + random.nextInt(regions), random)));
         }
@@ -114,7 +114,7 @@ final class RegionBench {
                     .text("backend", provider.name())
                     .number("regions", loaded.regions(), 0)
                     .number("seconds", seconds, 2)
-                    .number("heap_mib", TwoProcesses.usedHeap() / MIB, 0)
+                    .number("heap_mib", KillAndReopen.usedHeap() / MIB, 0)
                     .print();
         }
     }

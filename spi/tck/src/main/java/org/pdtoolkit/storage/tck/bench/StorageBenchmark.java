@@ -38,20 +38,20 @@ public final class StorageBenchmark {
             for (String name : backends) {
                 storages.put(name, provider(name).open(directory.resolve(name), Map.of()));
             }
-            say("appending to the log");
+            printProgress("appending to the log");
             new AppendBench(report, directory, seconds).run(storages);
-            say("writing and reading snapshots");
+            printProgress("writing and reading snapshots");
             SnapshotBench.run(report, directory, storages, mebibytes);
             storages.values().forEach(Storage::close);
             for (String name : backends) {
-                say("filling the ordered store of " + name + ", then kill -9 and open");
+                printProgress("filling the ordered store of " + name + ", then kill -9 and open");
                 Path ordered = directory.resolve(name + "-ordered");
-                TwoProcesses.run(OrderedBench.class, ordered, name, keys, json);
+                KillAndReopen.run(OrderedBench.class, ordered, name, keys, json);
             }
             for (String name : backends) {
-                say("filling the region store of " + name + ", then kill -9 and load");
+                printProgress("filling the region store of " + name + ", then kill -9 and load");
                 Path regions = directory.resolve(name + "-regions");
-                TwoProcesses.run(RegionBench.class, regions, name, keys, json);
+                KillAndReopen.run(RegionBench.class, regions, name, keys, json);
             }
         } finally {
             deleteAll(directory);
@@ -77,7 +77,7 @@ public final class StorageBenchmark {
         return provider;
     }
 
-    private static void say(String text) {
+    private static void printProgress(String text) {
         System.err.println("bench: " + text);
     }
 

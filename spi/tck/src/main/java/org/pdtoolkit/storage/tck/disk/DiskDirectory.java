@@ -14,10 +14,10 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
  * is the durable one.
  */
 final class DiskDirectory implements DiskNode {
-    private final List<TreeMap<String, DiskNode>> editions = new ArrayList<>();
+    private final List<TreeMap<String, DiskNode>> versions = new ArrayList<>();
 
     DiskDirectory() {
-        editions.add(new TreeMap<>());
+        versions.add(new TreeMap<>());
     }
 
     SortedMap<String, DiskNode> names() {
@@ -25,34 +25,34 @@ final class DiskDirectory implements DiskNode {
     }
 
     private TreeMap<String, DiskNode> newest() {
-        return editions.get(editions.size() - 1);
+        return versions.get(versions.size() - 1);
     }
 
-    private TreeMap<String, DiskNode> nextEdition() {
-        editions.add(new TreeMap<>(newest()));
+    private TreeMap<String, DiskNode> nextVersion() {
+        versions.add(new TreeMap<>(newest()));
         return newest();
     }
 
     void add(String name, DiskNode node) {
-        nextEdition().put(name, node);
+        nextVersion().put(name, node);
     }
 
     void remove(String name) {
-        nextEdition().remove(name);
+        nextVersion().remove(name);
     }
 
     void rename(String from, String to) {
-        TreeMap<String, DiskNode> names = nextEdition();
+        TreeMap<String, DiskNode> names = nextVersion();
         names.put(to, names.remove(from));
     }
 
     @Override
     public void force() {
-        editions.subList(0, editions.size() - 1).clear();
+        versions.subList(0, versions.size() - 1).clear();
     }
 
     boolean isForced() {
-        return editions.size() == 1;
+        return versions.size() == 1;
     }
 
     @Override
@@ -63,11 +63,11 @@ final class DiskDirectory implements DiskNode {
         }
         DiskDirectory copy = new DiskDirectory();
         copies.put(this, copy);
-        copy.editions.clear();
-        for (TreeMap<String, DiskNode> edition : editions) {
+        copy.versions.clear();
+        for (TreeMap<String, DiskNode> edition : versions) {
             TreeMap<String, DiskNode> names = new TreeMap<>();
             edition.forEach((name, node) -> names.put(name, node.copy(copies)));
-            copy.editions.add(names);
+            copy.versions.add(names);
         }
         return copy;
     }
@@ -76,12 +76,12 @@ final class DiskDirectory implements DiskNode {
     public DiskDirectory surviving(Survivors survivors, Random random) {
         int edition =
                 switch (survivors) {
-                    case ALL -> editions.size() - 1;
+                    case ALL -> versions.size() - 1;
                     case NONE -> 0;
-                    case SOME -> random.nextInt(editions.size());
+                    case SOME -> random.nextInt(versions.size());
                 };
         DiskDirectory left = new DiskDirectory();
-        editions.get(edition)
+        versions.get(edition)
                 .forEach((name, node) -> left.put(name, node.surviving(survivors, random)));
         return left;
     }

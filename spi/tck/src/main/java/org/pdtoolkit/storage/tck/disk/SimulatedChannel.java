@@ -240,7 +240,7 @@ final class SimulatedChannel extends FileChannel {
                 () -> {
                     if (size < file().size()) {
                         disk.requireWritable(null);
-                        disk.wholeStep(false, null);
+                        disk.atomicStep(false, null);
                         file().truncate((int) size);
                     }
                     position = Math.min(position, size);
@@ -255,7 +255,7 @@ final class SimulatedChannel extends FileChannel {
     }
 
     private long forceNow() throws IOException {
-        disk.wholeStep(false, null);
+        disk.atomicStep(false, null);
         node.force();
         return 0;
     }

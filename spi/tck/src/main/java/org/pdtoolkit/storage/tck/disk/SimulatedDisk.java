@@ -239,7 +239,7 @@ public final class SimulatedDisk {
     }
 
     /** Counts an atomic step and throws if a fault is injected into it. */
-    void wholeStep(boolean needsSpace, Path path) throws IOException {
+    void atomicStep(boolean needsSpace, Path path) throws IOException {
         raise(step(needsSpace), path);
     }
 

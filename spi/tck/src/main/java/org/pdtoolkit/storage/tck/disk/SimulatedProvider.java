@@ -104,7 +104,7 @@ final class SimulatedProvider extends FileSystemProvider {
         }
         if (node == null) {
             DiskDirectory parent = disk.parent(path);
-            disk.wholeStep(true, path);
+            disk.atomicStep(true, path);
             DiskFile created = new DiskFile();
             parent.add(nameOf(path), created);
             return created;
@@ -116,7 +116,7 @@ final class SimulatedProvider extends FileSystemProvider {
             throw new FileSystemException(path.toString(), null, "Is a directory");
         }
         if (mode.truncate() && node instanceof DiskFile file && file.size() > 0) {
-            disk.wholeStep(false, path);
+            disk.atomicStep(false, path);
             file.truncate(0);
         }
         disk.requirePower();
@@ -172,7 +172,7 @@ final class SimulatedProvider extends FileSystemProvider {
             }
             DiskDirectory parent = disk.parent(at);
             disk.requireWritable(path);
-            disk.wholeStep(true, path);
+            disk.atomicStep(true, path);
             parent.add(nameOf(at), new DiskDirectory());
         }
     }
@@ -191,7 +191,7 @@ final class SimulatedProvider extends FileSystemProvider {
             DiskNode node = disk.require(at);
             disk.requireWritable(path);
             requireEmpty(node, path);
-            disk.wholeStep(false, path);
+            disk.atomicStep(false, path);
             disk.parent(at).remove(nameOf(at));
         }
     }
@@ -227,7 +227,7 @@ final class SimulatedProvider extends FileSystemProvider {
             }
             disk.requireWritable(source);
             requireEmpty(replaced, target);
-            disk.wholeStep(false, source);
+            disk.atomicStep(false, source);
             disk.parent(from).rename(nameOf(from), nameOf(to));
         }
     }

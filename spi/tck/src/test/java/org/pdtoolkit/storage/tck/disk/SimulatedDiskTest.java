@@ -198,7 +198,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void whatAKilledProcessWroteIsThereAndNotYetDurable() throws IOException {
+    void writesOfAKilledProcessAreVisibleButNotDurable() throws IOException {
         Files.writeString(file, "text");
         SimulatedDisk killed = disk.afterKill();
         Files.writeString(file, "not seen by the other");
@@ -211,7 +211,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void damageIsDoneToTheMedia() throws IOException {
+    void injectedCorruptionIsDurable() throws IOException {
         Files.writeString(file, "text");
         disk.flip(file, 1, 0);
         assertEquals("tdxt", after(disk, Survivors.ALL));

@@ -89,7 +89,7 @@ class SimulatedFileSystemTest {
 
     @ParameterizedTest
     @EnumSource
-    void theSameIsSeenAsOnTheRealFileSystem(Scenario scenario) throws IOException {
+    void behavesLikeTheRealFileSystem(Scenario scenario) throws IOException {
         Path real = Files.createDirectory(temporary.toRealPath().resolve("home"));
         SimulatedDisk disk = new SimulatedDisk();
         Path simulated = Files.createDirectory(disk.path("/home"));

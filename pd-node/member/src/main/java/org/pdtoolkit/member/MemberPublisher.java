@@ -1,0 +1,165 @@
+package org.pdtoolkit.member;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.MemberCodec;
+import org.pdtoolkit.member.group.Membership;
+import org.pdtoolkit.member.loop.Envelope;
+import org.pdtoolkit.member.loop.KvService;
+import org.pdtoolkit.member.loop.NodeContext;
+import org.pdtoolkit.member.peer.PeerNetwork;
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.StartDecision;
+
+/**
+ * Publishes this member's name and client URLs to the cluster, and detects a wiped data dir: a
+ * member that starts with an empty data dir must not have published before.
+ *
+ * <p>Thread: the main thread calls {@link #refuseIfWiped} and the timer calls {@link #publish};
+ * other methods are thread-safe.
+ */
+final class MemberPublisher {
+    private static final Logger LOG = LogManager.getLogger(MemberPublisher.class);
+    private static final int PROBE_TIMEOUT_MILLIS = 1_000;
+
+    private final NodeContext context;
+    private final NodeOptions options;
+    private final StartDecision decision;
+    private final long self;
+    private final Membership membership;
+    private final GroupState state;
+    private final KvService kv;
+    private final AtomicBoolean publishing = new AtomicBoolean();
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+    /**
+     * Whether this process has proposed its attributes, so that peers may know them from this run.
+     */
+    private volatile boolean published;
+
+    /** Whether the startup check for a wiped data dir has finished. */
+    private volatile boolean serving;
+
+    /** Whether a peer knows attributes from an earlier run, although the data dir was empty. */
+    private final AtomicBoolean knownBefore = new AtomicBoolean();
+
+    MemberPublisher(
+            NodeContext context,
+            NodeOptions options,
+            StartDecision decision,
+            Membership membership,
+            GroupState state,
+            KvService kv) {
+        this.context = context;
+        this.options = options;
+        this.decision = decision;
+        this.self = decision.identity().memberId();
+        this.membership = membership;
+        this.state = state;
+        this.kv = kv;
+    }
+
+    /**
+     * Asks each peer once whether it knows this member. Call if the data dir was empty.
+     *
+     * @throws NodeStartException if a peer does
+     */
+    void refuseIfWiped(PeerNetwork peers) {
+        for (Member peer : decision.members()) {
+            if (peer.id() == self) {
+                continue;
+            }
+            for (String url : peer.peerUrls()) {
+                boolean known;
+                try {
+                    known = peers.probePublished(URI.create(url), peer.id(), PROBE_TIMEOUT_MILLIS);
+                } catch (IOException e) {
+                    LOG.debug(
+                            "peer did not respond to the probe: url={} cause={}",
+                            url,
+                            e.toString());
+                    continue;
+                }
+                if (known) {
+                    throw wiped();
+                }
+            }
+        }
+        serving = true;
+        if (knownBefore.get()) {
+            throw wiped();
+        }
+    }
+
+    /** Called when a peer reports that this member has already published its attributes. */
+    void onAlreadyPublished() {
+        if (decision.fresh() && !published && knownBefore.compareAndSet(false, true) && serving) {
+            context.onFatal().accept(wiped());
+        }
+    }
+
+    private NodeStartException wiped() {
+        return new NodeStartException(
+                "member "
+                        + Long.toHexString(self)
+                        + " ("
+                        + options.name()
+                        + ") has already been bootstrapped: the cluster knows it, but the data dir "
+                        + options.dataDir()
+                        + " is empty. A member that lost its data cannot vote safely: remove it"
+                        + " from the cluster and add it again");
+    }
+
+    /** Proposes this member's name and client URLs, unless the member list already has them. */
+    void publish() {
+        Member known = membership.find(self);
+        if (known == null
+                || state.softState().leader() == 0
+                || !publishing.compareAndSet(false, true)) {
+            return;
+        }
+        if (known.name().equals(options.name())
+                && known.clientUrls().equals(options.advertiseClientUrls())) {
+            becomeReady();
+            return;
+        }
+        published = true;
+        Member member =
+                new Member(
+                        self,
+                        options.name(),
+                        options.advertisePeerUrls(),
+                        options.advertiseClientUrls(),
+                        false);
+        kv.propose(Envelope.Kind.PUBLISH, MemberCodec.encode(member))
+                .whenComplete((outcome, failure) -> publishing.set(false));
+    }
+
+    /** Marks the member ready once a read barrier shows that it has a quorum and has caught up. */
+    private void becomeReady() {
+        if (ready.isDone()) {
+            publishing.set(false);
+            return;
+        }
+        kv.barrier()
+                .whenComplete(
+                        (done, failure) -> {
+                            publishing.set(false);
+                            if (failure == null && ready.complete(null)) {
+                                LOG.info("ready to serve client requests");
+                            }
+                        });
+    }
+
+    /** Completes when this member has published its attributes and caught up with the cluster. */
+    CompletableFuture<Void> ready() {
+        return ready;
+    }
+}

@@ -1,0 +1,125 @@
+package org.pdtoolkit.member;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.Membership;
+import org.pdtoolkit.member.loop.NodeContext;
+import org.pdtoolkit.member.start.ClusterIdentity;
+
+/**
+ * Shuts down this member after its removal from the cluster. The member stops serving at once but
+ * keeps voting: the others may not know yet that the removal is committed, and may need its vote to
+ * elect a leader. It exits when a majority of the remaining voters have confirmed the removal,
+ * whether or not it has applied the removal itself.
+ *
+ * <p>Thread: the timer calls {@link #poll}; other methods are thread-safe.
+ */
+final class RemovalShutdown {
+    private static final Logger LOG = LogManager.getLogger(RemovalShutdown.class);
+
+    /**
+     * Time until exit without any confirmation, in case all other members were replaced meanwhile.
+     */
+    private static final long UNTOLD_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /**
+     * Election timeouts until exit after the first confirmation. Only voters confirm, and by then
+     * that voter has either become leader or informed the others.
+     */
+    private static final int TOLD_ELECTIONS = 10;
+
+    private final NodeContext context;
+    private final String name;
+    private final long self;
+    private final Membership membership;
+    private final Runnable stopServing;
+
+    /** When this member learned of its removal, or 0. */
+    private final AtomicLong sinceNanos = new AtomicLong();
+
+    /** When the first peer confirmed the removal, or 0. */
+    private final AtomicLong toldNanos = new AtomicLong();
+
+    private final Set<Long> told = ConcurrentHashMap.newKeySet();
+
+    /** Only the timer accesses this field and the next. */
+    private boolean lingering;
+
+    private boolean ended;
+
+    /**
+     * @param stopServing fails pending requests and rejects new ones
+     */
+    RemovalShutdown(
+            NodeContext context,
+            String name,
+            ClusterIdentity identity,
+            Membership membership,
+            Runnable stopServing) {
+        this.context = context;
+        this.name = name;
+        this.self = identity.memberId();
+        this.membership = membership;
+        this.stopServing = stopServing;
+    }
+
+    private MemberRemovedException exception() {
+        return new MemberRemovedException(name, self);
+    }
+
+    /** Called when this member has applied its own removal. */
+    void onRemoved() {
+        if (sinceNanos.compareAndSet(0, context.now() | 1)) {
+            LOG.error("{}", exception().getMessage());
+        }
+    }
+
+    /** Called when a peer confirms that it has applied the removal. */
+    void onConfirmed(long peer) {
+        told.add(peer);
+        toldNanos.compareAndSet(0, context.now() | 1);
+        onRemoved();
+    }
+
+    /** Shuts this member down once its vote is no longer needed. */
+    void poll() {
+        long since = sinceNanos.get();
+        if (since == 0 || ended) {
+            return;
+        }
+        stopServing.run();
+        long now = context.now();
+        long election = context.options().electionTimeoutMillis() * 1_000_000L;
+        if (now - since < election / 2) {
+            return;
+        }
+        long firstTold = toldNanos.get();
+        boolean longTold = firstTold != 0 && now - firstTold > TOLD_ELECTIONS * election;
+        boolean forgotten = now - since > UNTOLD_NANOS;
+        if (mostKnow() || longTold || forgotten) {
+            ended = true;
+            context.onFatal().accept(exception());
+        } else if (!lingering) {
+            lingering = true;
+            LOG.info(
+                    "this member was removed; it keeps voting until a majority confirms"
+                            + " the removal");
+        }
+    }
+
+    private boolean mostKnow() {
+        // This member is still on its own list if it has not applied the removal yet.
+        List<Member> voters =
+                membership.members().stream().filter(m -> !m.learner() && m.id() != self).toList();
+        long know = voters.stream().filter(m -> told.contains(m.id())).count();
+        // A confirmation from an unknown member shows that the cluster has a newer configuration.
+        boolean later = told.stream().anyMatch(id -> membership.find(id) == null);
+        return later || know > voters.size() / 2;
+    }
+}

@@ -1,0 +1,130 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.List;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.peer.PeerNetwork;
+import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.raft.RaftNode;
+import org.pdtoolkit.raft.Role;
+
+/**
+ * Fast failover: when the leader's process has exited, this voter campaigns as soon as its {@link
+ * VoterPromise} expires instead of waiting for a full election timeout (ADR 0002).
+ *
+ * <p>The signal is that the connection to the leader is closed and cannot be reopened. A firewall
+ * can cause the same with a healthy leader, so the signal only shortens this voter's own timeout.
+ * No member votes before its promise expires, so a leader that reaches a quorum stays in place.
+ *
+ * <p>Thread: consensus.
+ */
+public final class FastFailover {
+    private static final Logger LOG = LogManager.getLogger(FastFailover.class);
+
+    /** Ticks between the campaigns of successive voters, long enough for one election to finish. */
+    public static final int TURN_TICKS = 3;
+
+    private static final long NONE = -1;
+    private static final long NANOS_PER_MILLI = 1_000_000L;
+
+    private final NodeContext context;
+    private final RaftNode raft;
+    private final PeerNetwork transport;
+    private final VoterPromise promise;
+    private final Runnable wake;
+    private final long tickNanos;
+
+    /** When this voter may campaign. Only valid while {@link #turnTerm} is the current term. */
+    private long turnNanos;
+
+    private long turnTerm = NONE;
+
+    /**
+     * @param wake asks {@link ConsensusLoop} to call {@link #poll} soon; may run on any thread
+     */
+    FastFailover(
+            NodeContext context,
+            RaftNode raft,
+            PeerNetwork transport,
+            VoterPromise promise,
+            Runnable wake) {
+        this.context = context;
+        this.raft = raft;
+        this.transport = transport;
+        this.promise = promise;
+        this.wake = wake;
+        this.tickNanos = context.options().tickMillis() * NANOS_PER_MILLI;
+    }
+
+    /**
+     * Makes the core forget its leader before a vote request, so that the request is not ignored.
+     */
+    void prepare(Message message) {
+        boolean asksForVote =
+                message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
+        if (asksForVote
+                && !message.isTransferCampaign()
+                && raft.role() == Role.FOLLOWER
+                && raft.leader() != 0) {
+            // The promise has expired, so override the core's longer leader lease. Also schedule
+            // this voter's own campaign, in case the candidate cannot win, for example with a stale
+            // log.
+            scheduleCampaign();
+            raft.forgetLeader();
+        }
+    }
+
+    private void scheduleCampaign() {
+        turnNanos = promise.endNanos() + raft.campaignRank() * TURN_TICKS * tickNanos;
+        turnTerm = raft.term();
+    }
+
+    /**
+     * Campaigns if it is this voter's turn. Called on every tick, and between ticks when a deadline
+     * falls there.
+     *
+     * @return the deferred vote requests that may be processed now
+     */
+    List<Message> poll() {
+        long now = context.now();
+        List<Message> due = promise.due(now);
+        if (due.isEmpty() && isCampaignScheduled()) {
+            if (now >= turnNanos && promise.isExpired(now)) {
+                turnTerm = NONE;
+                LOG.info(
+                        "starting an election because the leader is unreachable: silent={}ms",
+                        promise.silentMillis(now));
+                raft.forgetLeader();
+                raft.campaign();
+            } else {
+                wakeAt(turnNanos, now);
+            }
+        }
+        if (promise.hasDeferredRequests()) {
+            wakeAt(promise.endNanos(), now);
+        }
+        return due;
+    }
+
+    /** Returns whether this voter has a campaign scheduled. A new term cancels the campaign. */
+    private boolean isCampaignScheduled() {
+        if (raft.role() != Role.FOLLOWER || !raft.isPromotable()) {
+            return false;
+        }
+        if (raft.leader() != 0) {
+            scheduleCampaign();
+            return transport.connectedMillis(raft.leader()) < 0;
+        }
+        return turnTerm == raft.term();
+    }
+
+    /** Schedules a wake-up at {@code nanos}, unless the next tick comes first. */
+    private void wakeAt(long nanos, long now) {
+        long pause = nanos - now;
+        if (pause > 0 && pause < tickNanos) {
+            long millis = (pause + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
+            context.environment().workers().after((int) millis, wake);
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package org.pdtoolkit.schedule.checker;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongUnaryOperator;
+import java.util.function.ToIntFunction;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Runs the checkers on a region until one creates an operator. Repairs come before affinity moves
+ * and merges.
+ *
+ * <p>A {@link Trail} receives the reasons why no operator is created. The order and the limits are
+ * those of PD's checker controller ({@code Controller.CheckRegion}).
+ *
+ * <p>Thread: the owner of the cluster.
+ */
+public final class CheckerController {
+    private static final String SCHEDULE = "schedule";
+
+    /**
+     * The delay between two merges of a region. A leader reports a merge as soon as it has applied
+     * it, but TiKV rejects another merge of the region until the followers have applied it too.
+     */
+    static final long MERGE_SETTLE_MILLIS = 1_000;
+
+    private final Cluster cluster;
+    private final ToIntFunction<Kind> running;
+    private final PendingRegions pending;
+    private final PriorityRegions priorities;
+    private final RuleFitCache fitCache;
+    private final JointStateChecker joint;
+    private final SplitChecker split;
+    private final RuleChecker rules;
+    private final LearnerChecker learners;
+    private final ReplicaChecker replicas;
+    private final AffinityChecker affinity;
+    private final MergeChecker merges;
+    private final RecentRegions merged;
+
+    /** The end time of each checker's pause. */
+    private final Map<Checker, Long> pauses = new EnumMap<>(Checker.class);
+
+    private int fitCount;
+    private boolean explaining;
+
+    /**
+     * @param running returns the number of running operators of a kind
+     * @param pendingMib returns the region size in MiB that running operators will add to a store;
+     *     negative if they remove data
+     */
+    public CheckerController(
+            Cluster cluster, ToIntFunction<Kind> running, LongUnaryOperator pendingMib) {
+        this.cluster = Objects.requireNonNull(cluster, "cluster");
+        this.running = Objects.requireNonNull(running, "running");
+        pending = new PendingRegions(cluster);
+        priorities = new PriorityRegions(cluster);
+        fitCache = new RuleFitCache(cluster);
+        joint = new JointStateChecker(cluster);
+        split = new SplitChecker(cluster);
+        rules = new RuleChecker(cluster, pending, pendingMib);
+        learners = new LearnerChecker(cluster);
+        replicas = new ReplicaChecker(cluster, pending, pendingMib);
+        affinity = new AffinityChecker(cluster, pendingMib);
+        merges = new MergeChecker(cluster);
+        merged = new RecentRegions(cluster, () -> MERGE_SETTLE_MILLIS);
+        fitCache.refresh();
+    }
+
+    /**
+     * Like {@link #check}, but for diagnostics: bypasses the rule fit cache and does not update the
+     * priority queue, so that {@code trail} receives every reason.
+     */
+    public List<Operator> explain(Region region, Trail trail) {
+        explaining = true;
+        try {
+            fitCache.refresh();
+            return check(region, trail);
+        } finally {
+            explaining = false;
+        }
+    }
+
+    /**
+     * Returns one operator, the two operators of a merge, or an empty list if none is possible or
+     * needed. Skips the rule fit if the cache shows that the region satisfies its rules.
+     */
+    public List<Operator> check(Region region, Trail trail) {
+        if (region.leader() != null && !cluster.regions().reported(region)) {
+            // The region comes from an earlier term or from follower sync, so its size and down
+            // peers are unknown.
+            recordSkip(RuleChecker.NAME, Reason.NOT_PREPARED, region, trail);
+            return List.of();
+        }
+        Operator operator =
+                isPaused(Checker.JOINT_STATE, region, trail) ? null : joint.check(region, trail);
+        if (operator == null && !isPaused(Checker.SPLIT, region, trail)) {
+            operator = split.check(region, trail);
+        }
+        if (operator == null) {
+            operator = repair(region, trail);
+        }
+        if (operator != null) {
+            return List.of(operator);
+        }
+        if (cluster.labels().denied(region, SCHEDULE)) {
+            recordSkip(MergeChecker.NAME, Reason.REGION_LABEL_REJECT, region, trail);
+            return List.of();
+        }
+        List<Operator> found = checkAffinity(region, trail);
+        return found.isEmpty() ? checkMerge(region, trail) : found;
+    }
+
+    /** Returns whether a split that the store ignores is blocking the repair of the region. */
+    boolean blocksRepair(Operator running, Region region) {
+        return split.isIgnored(running) && repair(region, Trail.SILENT) != null;
+    }
+
+    private Operator repair(Region region, Trail trail) {
+        return cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                ? checkRules(region, trail)
+                : checkReplicas(region, trail);
+    }
+
+    private Operator checkRules(Region region, Trail trail) {
+        long print = fitCache.fingerprint(region);
+        if (!explaining && fitCache.isCached(region.id(), print)) {
+            return null;
+        }
+        fitCount++;
+        RegionFit fit = Replicas.fit(cluster, region);
+        if (!explaining) {
+            priorities.update(region.id(), missingVoters(fit));
+        }
+        if (atLimit(Kind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+            recordSkip(RuleChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
+            if (needsRepair(region, fit)) {
+                pending.recheckSoon(region.id());
+            }
+            return null;
+        }
+        if (isPaused(Checker.RULE, region, trail)) {
+            return null;
+        }
+        Operator operator = rules.check(region, fit, trail);
+        trail.looked(RuleChecker.NAME, operator != null);
+        if (operator == null && fit.satisfied() && !needsRepair(region, fit)) {
+            recordSkip(RuleChecker.NAME, Reason.REGION_FITS, region, trail);
+            if (!pending.isQueued(region.id())) {
+                pending.stopWaiting(region.id());
+                fitCache.add(region.id(), print);
+            }
+        }
+        return operator;
+    }
+
+    private static int missingVoters(RegionFit fit) {
+        int missing = 0;
+        for (RegionFit.RuleFit served : fit.rules()) {
+            if (served.rule().role() != Rule.Role.LEARNER) {
+                missing += served.rule().count() - served.peers().size();
+            }
+        }
+        return missing;
+    }
+
+    private boolean needsRepair(Region region, RegionFit fit) {
+        if (!fit.satisfied() || !region.downPeers().isEmpty()) {
+            return true;
+        }
+        for (Peer peer : region.peers()) {
+            Store store = cluster.stores().get(peer.storeId());
+            if (store == null || !store.up()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Operator checkReplicas(Region region, Trail trail) {
+        fitCount++;
+        Operator operator =
+                isPaused(Checker.LEARNER, region, trail) ? null : learners.check(region, trail);
+        if (operator != null || isPaused(Checker.REPLICA, region, trail)) {
+            return operator;
+        }
+        operator = replicas.check(region, trail);
+        trail.looked(ReplicaChecker.NAME, operator != null);
+        if (operator != null && atLimit(Kind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+            recordSkip(ReplicaChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
+            pending.recheckSoon(region.id());
+            return null;
+        }
+        return operator;
+    }
+
+    private List<Operator> checkAffinity(Region region, Trail trail) {
+        if (cluster.affinity().isEmpty()
+                || !cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                || isPaused(Checker.AFFINITY, region, trail)) {
+            return List.of();
+        }
+        if (atLimit(Kind.AFFINITY, Setting.AFFINITY_SCHEDULE_LIMIT)) {
+            recordSkip(AffinityChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
+            return List.of();
+        }
+        List<Operator> found =
+                ifSettled(AffinityChecker.NAME, affinity.check(region, trail), trail);
+        trail.looked(AffinityChecker.NAME, !found.isEmpty());
+        return found;
+    }
+
+    private List<Operator> checkMerge(Region region, Trail trail) {
+        if (atLimit(Kind.MERGE, Setting.MERGE_SCHEDULE_LIMIT)) {
+            recordSkip(MergeChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
+            return List.of();
+        }
+        if (isPaused(Checker.MERGE, region, trail)) {
+            return List.of();
+        }
+        List<Operator> found = ifSettled(MergeChecker.NAME, merges.check(region, trail), trail);
+        trail.looked(MergeChecker.NAME, !found.isEmpty());
+        return found;
+    }
+
+    /** Drops a merge whose source or target has just absorbed another region. */
+    private List<Operator> ifSettled(String checker, List<Operator> found, Trail trail) {
+        for (Operator operator : found) {
+            if (operator.partner() != null && merged.contains(operator.regionId())) {
+                trail.passedOver(checker, Reason.REGION_RECENTLY_MERGED, operator.regionId(), 0);
+                return List.of();
+            }
+        }
+        return found;
+    }
+
+    private boolean atLimit(Kind kind, Setting limit) {
+        return running.applyAsInt(kind) >= cluster.settings().count(limit);
+    }
+
+    private static void recordSkip(String checker, Reason reason, Region region, Trail trail) {
+        trail.passedOver(checker, reason, region.id(), 0);
+    }
+
+    /**
+     * Pauses one checker. The other checkers keep running.
+     *
+     * @param millis the duration; 0 resumes the checker
+     */
+    public void pause(Checker checker, long millis) {
+        pauses.put(checker, cluster.now() + millis);
+    }
+
+    public boolean isPaused(Checker checker) {
+        Long until = pauses.get(checker);
+        return until != null && cluster.now() < until;
+    }
+
+    private boolean isPaused(Checker checker, Region region, Trail trail) {
+        boolean paused = !pauses.isEmpty() && isPaused(checker);
+        if (paused) {
+            recordSkip(checker.text() + "-checker", Reason.CHECKER_PAUSED, region, trail);
+        }
+        return paused;
+    }
+
+    /**
+     * Records the regions of a requested split, which are not merged for {@code
+     * split-merge-interval}.
+     */
+    public void split(List<Long> regionIds) {
+        regionIds.forEach(merges::split);
+    }
+
+    /** Records that the region has absorbed a neighbour. */
+    public void merged(long regionId) {
+        merged.add(regionId);
+    }
+
+    /** Records that a split of the region has timed out. */
+    public void recordSplitTimeout(long regionId) {
+        split.failed(regionId);
+    }
+
+    /**
+     * Records that a witness of the region became a full peer, which blocks switching back for
+     * {@code switch-witness-interval}.
+     */
+    public void becameFullPeer(long regionId) {
+        rules.becameFull(regionId);
+    }
+
+    /** Returns whether the region needs a peer but no suitable store exists. */
+    public boolean waitsForStores(long regionId) {
+        return pending.isWaitingForStore(regionId);
+    }
+
+    /** Returns the number of regions queued for an early check. */
+    public int soon() {
+        return pending.size();
+    }
+
+    /** Returns the number of regions in the priority queue, which lack voters. */
+    public int urgent() {
+        return priorities.all().size();
+    }
+
+    PendingRegions pending() {
+        return pending;
+    }
+
+    PriorityRegions priorities() {
+        return priorities;
+    }
+
+    RuleFitCache fitCache() {
+        return fitCache;
+    }
+
+    /** Returns the number of full region checks so far, excluding cache hits. */
+    int fitCount() {
+        return fitCount;
+    }
+}

@@ -1,0 +1,64 @@
+package org.pdtoolkit.schedule.cluster;
+
+import java.util.Objects;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.TableKey;
+
+/** Decides whether two adjacent regions may be merged. */
+public final class MergeEligibility {
+    private static final String MERGE_OPTION = "merge_option";
+    private static final String DENY = "deny";
+
+    private MergeEligibility() {}
+
+    /**
+     * Returns whether the regions may be merged. Returns false if {@link #adjoin} fails, if a label
+     * denies merging, or if they belong to different tables and {@code enable-cross-table-merge} is
+     * off.
+     */
+    public static boolean mayMerge(Cluster cluster, Region one, Region other) {
+        if (!adjoin(cluster, one, other)
+                || cluster.labels().value(one, MERGE_OPTION).equals(DENY)
+                || cluster.labels().value(other, MERGE_OPTION).equals(DENY)) {
+            return false;
+        }
+        return switch (cluster.settings().text(Setting.KEY_TYPE)) {
+            case "raw", "txn" -> true;
+            default ->
+                    cluster.settings().on(Setting.ENABLE_CROSS_TABLE_MERGE)
+                            || sameTable(one, other);
+        };
+    }
+
+    /**
+     * Returns whether the regions are adjacent, with no rule or label boundary between them. Both
+     * must have sent a heartbeat in this term, because an older entry has a stale range and size.
+     */
+    public static boolean adjoin(Cluster cluster, Region one, Region other) {
+        if (!cluster.regions().reported(one) || !cluster.regions().reported(other)) {
+            return false;
+        }
+        boolean before = !one.endKey().isEmpty() && one.endKey().equals(other.startKey());
+        boolean behind = !other.endKey().isEmpty() && other.endKey().equals(one.startKey());
+        if (!before && !behind) {
+            return false;
+        }
+        KeySpan both =
+                before
+                        ? new KeySpan(one.startKey(), other.endKey())
+                        : new KeySpan(other.startKey(), one.endKey());
+        boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
+        return !(ruled && cluster.rules().splits(both)) && !cluster.labels().splits(both);
+    }
+
+    private static boolean sameTable(Region one, Region other) {
+        TableKey here = TableKey.of(one.startKey());
+        TableKey there = TableKey.of(other.startKey());
+        if (here == null || there == null) {
+            return Objects.equals(here, there);
+        }
+        return here.table() == there.table() && here.keyspace().equals(there.keyspace());
+    }
+}

@@ -1,0 +1,53 @@
+package org.pdtoolkit.schedule.operator;
+
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+
+/** Detects running operators that can no longer succeed and would only block their region. */
+final class StaleOperatorCheck {
+    /**
+     * A store without a heartbeat for this long is unreachable, and operators stop waiting for it.
+     */
+    static final long UNREACHABLE_MILLIS = 120_000;
+
+    private final Cluster cluster;
+
+    StaleOperatorCheck(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns the reason to cancel the operator, or null if it may continue.
+     *
+     * @param reported whether {@code region} comes from a heartbeat just received; only then is the
+     *     region checked for unexpected changes
+     */
+    CancelReason cancelReason(Operator operator, Step current, Region region, boolean reported) {
+        if (reported && current.staleReason(cluster, region) != null) {
+            return CancelReason.STALE_STATUS;
+        }
+        long growth = region.epoch().confVer() - operator.epoch().confVer();
+        if (reported && growth > operator.confVerGrowth(region)) {
+            return CancelReason.EPOCH_NOT_MATCH;
+        }
+        if (operator.kinds().contains(Kind.ADMIN)) {
+            // The administrator who requested the operator may know that the store will return.
+            return null;
+        }
+        for (Step step :
+                operator.steps().subList(operator.currentStep(), operator.steps().size())) {
+            if (!step.finished(region) && !step.possible(this::reachable)) {
+                return CancelReason.STORE_UNAVAILABLE;
+            }
+        }
+        return null;
+    }
+
+    private boolean reachable(long storeId) {
+        Store store = cluster.stores().get(storeId);
+        return store != null
+                && !store.removed()
+                && store.silentMillis(cluster.now()) <= UNREACHABLE_MILLIS;
+    }
+}

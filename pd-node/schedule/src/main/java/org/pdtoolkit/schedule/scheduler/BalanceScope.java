@@ -1,0 +1,41 @@
+package org.pdtoolkit.schedule.scheduler;
+
+import java.util.List;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.store.Store;
+
+/** The scope of balancing: the whole cluster, or a key range considered in isolation. */
+interface BalanceScope {
+    /** Returns the key ranges. Only regions that lie entirely within a range are scheduled. */
+    List<KeySpan> spans();
+
+    /**
+     * @param delta the leader count or leader size in MiB to add before scoring
+     */
+    double leaderScore(Store store, double delta);
+
+    /**
+     * @param deltaMib the region size to add before scoring
+     */
+    double regionScore(Store store, double deltaMib);
+
+    /**
+     * Returns the tolerated difference between stores, in regions, or 0 to derive it from the
+     * cluster size.
+     */
+    double tolerance();
+
+    double averageRegionMib();
+
+    /** Returns the highest peer count of any store. */
+    int maxPeerCount();
+
+    /**
+     * Returns the highest peer count of any disconnected store, or 0 if there is none or this scope
+     * ignores such stores.
+     */
+    int maxDisconnectedPeerCount();
+
+    /** Returns whether empty regions should be moved too. */
+    boolean movesEmptyRegions();
+}

@@ -1,0 +1,166 @@
+package org.pdtoolkit.schedule.scheduler;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.Influence;
+import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.StoreInfluence;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreTable;
+
+/**
+ * Decides whether a move between two stores improves their balance, taking the influence of running
+ * operators into account.
+ *
+ * <p>Pending influence lowers a store's source score and raises its target score, so the store is
+ * neither drained nor filled further until its operators finish. Together with the tolerance on
+ * both sides, this keeps regions from moving back and forth.
+ */
+final class BalanceScorer {
+    /** The resource to balance. */
+    enum Load {
+        LEADER_COUNT,
+        LEADER_SIZE,
+        REGION_SIZE
+    }
+
+    private static final double LEADERS_TOLERATED = 5;
+
+    /**
+     * Extra leader tolerance per peer on a disconnected store. That store will take its leaders
+     * back, or its replacement peers will allow more direct transfers, so precise balancing in the
+     * meantime would be undone.
+     */
+    private static final double DISCONNECTED_TOLERANCE_RATIO = 0.01;
+
+    /**
+     * The default tolerance, in regions, per region on the fullest store. The next constant is its
+     * lower bound.
+     */
+    private static final double TOLERANCE_RATIO = 0.005;
+
+    private static final double REGIONS_TOLERATED_MIN = 1;
+
+    /** Multiplier for the pending region influence, because moving data is slow. */
+    private static final int REGION_INFLUENCE = 5;
+
+    private final BalanceScope scope;
+    private final Load load;
+    private final Operators operators;
+    private final Influence planned = new Influence();
+    private final long tolerated;
+
+    BalanceScorer(BalanceScope scope, Load load, Operators operators) {
+        this.scope = scope;
+        this.load = load;
+        this.operators = operators;
+        tolerated = tolerated(scope, load);
+    }
+
+    /**
+     * Returns a scorer for leader count or leader size, as set by {@code leader-schedule-policy}.
+     */
+    static BalanceScorer ofLeaders(BalanceScope scope, Cluster cluster, Operators operators) {
+        return new BalanceScorer(scope, leaderLoad(cluster), operators);
+    }
+
+    static Load leaderLoad(Cluster cluster) {
+        String policy = cluster.settings().text(Setting.LEADER_SCHEDULE_POLICY);
+        return policy.equals("size") ? Load.LEADER_SIZE : Load.LEADER_COUNT;
+    }
+
+    static long tolerated(BalanceScope scope, Load load) {
+        double ratio = scope.tolerance();
+        if (load == Load.LEADER_COUNT) {
+            double usual =
+                    LEADERS_TOLERATED
+                            + DISCONNECTED_TOLERANCE_RATIO * scope.maxDisconnectedPeerCount();
+            return (long) (ratio == 0 ? usual : ratio);
+        }
+        if (ratio == 0) {
+            ratio = Math.max(REGIONS_TOLERATED_MIN, TOLERANCE_RATIO * scope.maxPeerCount());
+        }
+        return (long) (scope.averageRegionMib() * ratio);
+    }
+
+    /** Adds the influence of an operator that has been created but not yet submitted. */
+    void add(Influence more) {
+        planned.add(more);
+    }
+
+    /**
+     * Returns the store's score after pending operators finish. Stores are sorted by this score.
+     */
+    double score(Store store) {
+        return score(store, pendingInfluence(store.id()));
+    }
+
+    /** Returns the scores of all stores, keyed by store id. */
+    Map<Long, BalanceScore> storeScores(StoreTable stores) {
+        Map<Long, BalanceScore> standings = new TreeMap<>(Long::compareUnsigned);
+        for (Store store : stores.all()) {
+            double now = score(store, 0);
+            standings.put(
+                    store.id(), new BalanceScore(now, sourceScore(store), targetScore(store)));
+        }
+        return standings;
+    }
+
+    /**
+     * Returns the score as a source, which must exceed the target's {@link #targetScore} to justify
+     * a move.
+     */
+    double sourceScore(Store store) {
+        return score(store, -weightedInfluence(store.id()) - tolerated);
+    }
+
+    double targetScore(Store store) {
+        return score(store, weightedInfluence(store.id()) + tolerated);
+    }
+
+    /**
+     * Returns whether, after moving this region, the target scores lower than the source does now,
+     * by at least a tenth of the region's size. Without this check, an unusually large region would
+     * move back and forth forever. The check runs in both directions, because an empty store is
+     * scored with a different formula.
+     */
+    boolean improvesBalance(Region region, Store source, Store target) {
+        long size = load == Load.LEADER_COUNT ? 1 : region.flow().sizeMib();
+        return score(target, pendingInfluence(target.id()) + size + size / 10) < score(source)
+                && score(source, pendingInfluence(source.id()) - size) > score(target);
+    }
+
+    /**
+     * Returns the weighted pending influence on the store. Disk usage reflects a finished move only
+     * after the next store heartbeat, so recently finished operators count too. Otherwise a nearly
+     * full disk would receive too much data.
+     */
+    private long weightedInfluence(long storeId) {
+        long moving = Math.abs(pendingInfluence(storeId));
+        return load == Load.REGION_SIZE
+                ? moving * REGION_INFLUENCE
+                        + Math.abs(operators.recentInfluence(storeId).regionMib())
+                : moving;
+    }
+
+    private long pendingInfluence(long storeId) {
+        return change(operators.influence(storeId)) + change(planned.on(storeId));
+    }
+
+    private long change(StoreInfluence change) {
+        return switch (load) {
+            case LEADER_COUNT -> change.leaders();
+            case LEADER_SIZE -> change.leaderMib();
+            case REGION_SIZE -> change.regionMib();
+        };
+    }
+
+    private double score(Store store, long delta) {
+        return load == Load.REGION_SIZE
+                ? scope.regionScore(store, delta)
+                : scope.leaderScore(store, delta);
+    }
+}

@@ -1,0 +1,120 @@
+package org.pdtoolkit.schedule.checker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.Rule;
+
+class RuleFitCacheTest {
+    private final Scenario scenario = new Scenario("1 2 3 4");
+    private Region region = Fixture.region(1, "", "m", "1*,2,3");
+
+    /** Checks the region {@code checks} times and returns the number of rule fits. */
+    private int fits(int checks) {
+        int before = scenario.check().fitCount();
+        scenario.check().fitCache().refresh();
+        for (int i = 0; i < checks; i++) {
+            scenario.check().check(region, Trail.SILENT);
+        }
+        return scenario.check().fitCount() - before;
+    }
+
+    @Test
+    void cachedRegionIsNotFittedAgain() {
+        assertEquals(1, fits(5));
+        assertEquals(0, fits(5));
+        scenario.check().fitCache().disable();
+        assertEquals(5, fits(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "conf_ver",
+                "version",
+                "leader",
+                "rule",
+                "setting",
+                "new store",
+                "labels",
+                "state"
+            })
+    void relevantChangeInvalidatesTheCache(String what) {
+        assertEquals(1, fits(5));
+        switch (what) {
+            case "conf_ver" -> region = region.toBuilder().epoch(new Epoch(1, 2)).build();
+            case "version" -> region = region.toBuilder().epoch(new Epoch(2, 1)).build();
+            case "leader" -> region = region.toBuilder().leader(region.peerOn(2)).build();
+            case "rule" -> scenario.rules("3 /host");
+            case "setting" -> scenario.with(Setting.MAX_STORE_DOWN_TIME, 1L);
+            case "new store" -> scenario.store("5");
+            case "labels" -> scenario.store("4z1");
+            default -> scenario.store("4/removing");
+        }
+        assertEquals(1, fits(5), what);
+    }
+
+    @Test
+    void irrelevantChangeKeepsTheCache() {
+        assertEquals(1, fits(5));
+        Rule elsewhere = Rule.of("pd", "x", Rule.Role.LEARNER, 1);
+        scenario.rule(elsewhere.withSpan(new KeySpan(Bytes.utf8("m"), Bytes.EMPTY)));
+        Fixture.store(scenario.cluster, 4, Map.of());
+        region = region.toBuilder().term(7).build();
+        assertEquals(0, fits(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1*,2", "1*,2,3,4p", "1*,2d,3", "1*,2,3p"})
+    void aRegionInTroubleIsAlwaysFitted(String peers) {
+        region = Fixture.region(1, "", "m", peers);
+        assertEquals(3, fits(3));
+    }
+
+    /** The recovered store may be a better location for the region. */
+    @Test
+    void recoveredStoreInvalidatesTheCache() {
+        scenario.store("4/down");
+        assertEquals(1, fits(5));
+        scenario.store("4");
+        assertEquals(1, fits(5));
+    }
+
+    @Test
+    void regionOnDisconnectedStoreIsAlwaysFitted() {
+        assertEquals(1, fits(5));
+        scenario.store("2/away");
+        assertEquals(3, fits(3));
+        scenario.store("2");
+        assertEquals(0, fits(3));
+    }
+
+    @Test
+    void cachesThousandsOfRegionsUntilTheyAreMerged() {
+        RuleFitCache fine = scenario.check().fitCache();
+        for (long id = 1; id <= 4_000; id++) {
+            if (id % 2 == 0) {
+                String start = "k" + (10_000 + id);
+                scenario.cluster.regions().put(Fixture.region(id, start, start + "~", "1*"));
+            }
+            fine.add(id, id * 31);
+        }
+        for (long id = 2; id <= 4_000; id += 2) {
+            assertTrue(fine.isCached(id, id * 31), "region " + id);
+        }
+        assertFalse(fine.isCached(2, 2 * 31 + 1));
+        assertFalse(fine.isCached(1, 31), "the table has grown since");
+    }
+}

@@ -1,0 +1,94 @@
+package org.pdtoolkit.schedule.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Store;
+
+class RegionStatisticsTest {
+    private final Cluster cluster = Fixture.cluster();
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+            PEERS       | MIB | KEYS    | CONDITIONS
+            {1*,2,3}    | 100 | 1       |
+            {1*,2}      | 100 | 1       | miss-peer
+            {1*,2,3,5}  | 100 | 1       | extra-peer
+            {1*,2d,3p}  | 100 | 1       | down-peer pending-peer
+            {1*,2,4}    | 100 | 1       | offline-peer
+            {1*,2,3L}   | 100 | 1       | learner-peer
+            {1*w,2,3}   | 100 | 1       | witness-leader
+            {1*,2,3}    | 1   | 1       | empty-region undersized-region
+            {1*,2,3}    | 54  | 540000  | undersized-region
+            {1*,2,3}    | 54  | 540001  |
+            {1*,2,3}    | 143 | 1439999 |
+            {1*,2,3}    | 144 | 1       | oversized-region
+            {1*,2,3}    | 100 | 1440000 | oversized-region
+            """)
+    void listsRegionsByCondition(String peers, long mib, long keys, String conditions) {
+        Fixture.stores(cluster, 5);
+        Store store = cluster.stores().get(4);
+        store.info(store.info().in(NodeState.REMOVING));
+        RegionFlow flow = RegionFlow.ofSize(mib, keys);
+        cluster.regions().put(Fixture.region(1, peers).toBuilder().flow(flow).build());
+        RegionSurvey survey = RegionSurvey.of(cluster);
+        TreeSet<String> found = new TreeSet<>();
+        for (Condition condition : Condition.values()) {
+            int count = survey.counts().all().get(condition);
+            assertEquals(count, survey.regions(condition).size());
+            if (count > 0) {
+                found.add(condition.text());
+            }
+        }
+        assertEquals(conditions == null ? "" : conditions, String.join(" ", found));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+            PEERS     | LEVEL
+            {1*}      | zone
+            {1*,5}    | zone
+            {1*,2}    | host
+            {1*,2,5}  | host
+            {1*,3}    | none
+            {1*,3,5}  | none
+            {1*,2,9L} | host
+            """)
+    void aRegionIsAsIsolatedAsItsTwoClosestPeers(String peers, String level) {
+        Fixture.store(cluster, 1, Map.of("zone", "a", "host", "x"));
+        Fixture.store(cluster, 2, Map.of("zone", "a", "host", "y"));
+        Fixture.store(cluster, 3, Map.of("zone", "a", "host", "x"));
+        Fixture.store(cluster, 5, Map.of("zone", "b", "host", "x"));
+        Fixture.store(cluster, 9, Map.of("zone", "a", "host", "x", "engine", "tiflash"));
+        cluster.settings(cluster.settings().with(Setting.LOCATION_LABELS, List.of("zone", "host")));
+        cluster.regions().put(Fixture.region(1, peers));
+        Map<String, Integer> expected = new TreeMap<>(Map.of("zone", 0, "host", 0, "none", 0));
+        expected.put(level, 1);
+        assertEquals(expected, RegionSurvey.of(cluster).counts().isolation());
+    }
+
+    @Test
+    void ignoresRegionsWithoutAHeartbeat() {
+        cluster.regions().put(Fixture.region(1, "{1*}").toBuilder().reported(false).build());
+        assertEquals(List.of(), RegionSurvey.of(cluster).regions(Condition.MISS_PEER));
+    }
+}

@@ -1,0 +1,198 @@
+package org.pdtoolkit.storage.tck;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.List;
+import org.pdtoolkit.storage.Batch;
+import org.pdtoolkit.storage.Capability;
+import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
+import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
+
+/**
+ * Runs histories against a backend on simulated disks and compares the recovered state with the
+ * reference backend.
+ */
+final class FaultHarness {
+    /** The data directory on a simulated disk. Neither it nor its parent exists initially. */
+    static final String HOME = "/node/data";
+
+    private final KitSubject subject;
+
+    /** Creates an instance, or skips the test if the backend is not durable. */
+    FaultHarness(KitSubject subject) {
+        assumeTrue(
+                subject.provider().capabilities().contains(Capability.DURABLE),
+                "the backend lacks the capability " + Capability.DURABLE);
+        this.subject = subject;
+    }
+
+    Storage open(SimulatedDisk disk) {
+        KitCounts.OPENS.incrementAndGet();
+        return subject.provider().open(disk.path(HOME), subject.smallOptions());
+    }
+
+    /** Runs the whole history on a new disk, closes the storage, and returns the disk. */
+    SimulatedDisk runToCompletion(History history) {
+        SimulatedDisk disk = new SimulatedDisk();
+        assertEquals(history.length(), run(history, disk));
+        return disk;
+    }
+
+    /**
+     * Runs the history until it ends or the disk loses power. Returns the number of completed
+     * steps, or -1 if opening did not finish.
+     */
+    int run(History history, SimulatedDisk disk) {
+        int done = -1;
+        Storage storage = null;
+        try {
+            storage = open(disk);
+            done = 0;
+            for (; done < history.length(); done++) {
+                storage = perform(history.step(done), storage, disk);
+            }
+            storage.close();
+        } catch (RuntimeException | Error e) {
+            if (!disk.lostPower()) {
+                throw e;
+            }
+            closeAfterPowerLoss(storage);
+        }
+        return done;
+    }
+
+    /**
+     * Performs one step and returns the storage to use for the next, which is a new instance after
+     * a reopen.
+     */
+    Storage perform(History.Step step, Storage storage, SimulatedDisk disk) {
+        if (History.reopens(step)) {
+            storage.close();
+            return open(disk);
+        }
+        step.call().run(storage);
+        return storage;
+    }
+
+    /** Closes a storage whose disk has lost power, to release its threads and memory. */
+    static void closeAfterPowerLoss(Storage storage) {
+        try {
+            if (storage != null) {
+                storage.close();
+            }
+        } catch (RuntimeException | SimulatedDisk.PowerLoss expected) {
+            return; // Writes fail after a power loss.
+        }
+    }
+
+    /**
+     * Returns the name of the step that was running when the history stopped after {@code done}
+     * steps.
+     */
+    static String nameOf(History history, int done) {
+        return done < 0 || done >= history.length() ? "open or close" : history.step(done).name();
+    }
+
+    /**
+     * Opens the storage on {@code disk} and returns the recovered state. Because a node acts on
+     * that state, also asserts that it survives another power loss, and that new writes succeed and
+     * are durable.
+     */
+    Picture recover(SimulatedDisk disk, String where) {
+        try {
+            Picture recovered;
+            try (Storage storage = open(disk)) {
+                recovered = Picture.of(storage);
+                assertRecoveredStateIsDurable(
+                        recovered,
+                        storage.ordered().durableIndex(),
+                        disk.afterPowerLoss(Survivors.NONE, 0),
+                        where + ", then recovery, then power loss");
+                writeAfterRecovery(storage);
+            }
+            try (Storage storage = open(disk.afterPowerLoss(Survivors.NONE, 0))) {
+                assertNewWritesSurvived(recovered, Picture.of(storage), where);
+            }
+            return recovered;
+        } catch (RuntimeException e) {
+            return fail(where + ": " + e, e);
+        }
+    }
+
+    private void assertRecoveredStateIsDurable(
+            Picture shown, long durableIndex, SimulatedDisk cut, String where) {
+        try (Storage storage = open(cut)) {
+            Picture left = Picture.of(storage);
+            assertEquals(shown.log(), left.log(), where);
+            assertEquals(shown.snapshots(), left.snapshots(), where);
+            long applied = left.state().applied().index();
+            assertTrue(
+                    applied >= durableIndex,
+                    where + ": applied index is below the reported durable index: " + applied);
+        }
+    }
+
+    private static void writeAfterRecovery(Storage storage) {
+        if (storage.log().metadata().isEmpty()) {
+            storage.log().initialize(KitData.METADATA);
+        }
+        long next = storage.log().lastIndex() + 1;
+        storage.log().append(KitData.hard(99, 1, 0), KitData.entries(next, next + 1, 99));
+        long applied = storage.ordered().applied().index() + 1;
+        storage.ordered().commit(new Batch(), KitData.applied(applied, 99));
+        storage.ordered().sync();
+    }
+
+    private static void assertNewWritesSurvived(Picture recovered, Picture now, String where) {
+        String after = where + ", then new writes, then power loss";
+        List<?> entries = now.log().entries();
+        int before = recovered.log().entries().size();
+        assertEquals(before + 1, entries.size(), after);
+        assertEquals(recovered.log().entries(), entries.subList(0, before), after);
+        long applied = now.state().applied().index();
+        assertEquals(recovered.state().applied().index() + 1, applied, after);
+        assertEquals(recovered.state().spaces(), now.state().spaces(), after);
+        assertEquals(recovered.snapshots(), now.snapshots(), after);
+    }
+
+    /**
+     * Asserts that {@code disk} holds a state that is allowed after a crash with {@code completed}
+     * steps done.
+     */
+    void check(History history, int completed, SimulatedDisk disk, String where) {
+        int done = Math.max(completed, 0);
+        int next = Math.min(done + 1, history.length());
+        Picture recovered = recover(disk, where);
+        Picture before = history.after(done);
+        Picture after = history.after(next);
+        if (!recovered.log().equals(before.log())) {
+            assertEquals(after.log(), recovered.log(), where);
+        }
+        if (!recovered.snapshots().equals(before.snapshots())) {
+            assertEquals(after.snapshots(), recovered.snapshots(), where);
+        }
+        for (int i = history.durableStateAfter(done); i <= next; i++) {
+            if (history.after(i).state().equals(recovered.state())) {
+                return;
+            }
+        }
+        fail(
+                where
+                        + ": the ordered store matches no allowed prefix of the commits: "
+                        + recovered.state());
+    }
+
+    /** Closes a storage that has failed, ignoring a repeated report of the failure. */
+    static void closeFailed(Storage storage) {
+        try {
+            storage.close();
+        } catch (StorageException.Failed again) {
+            return; // The failure was already reported.
+        }
+    }
+}
