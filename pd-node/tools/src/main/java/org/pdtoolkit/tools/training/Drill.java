@@ -17,11 +17,11 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
- * Asks a node for timestamps, one after the other, so that a JVM that writes down how its code is
- * used sees what a leader does most. {@code scripts/build} runs it.
+ * Requests timestamps from a node, one at a time, while {@code scripts/build} records the JVM's
+ * profile for the AOT cache (Java 24 and later).
  *
- * <p>It sends the very frames that Go's clients send, a ping and a window update with each request
- * among them; a library of Java would send others.
+ * <p>Writes HTTP/2 frames by hand in order to send what grpc-go sends, including a PING and a
+ * WINDOW_UPDATE with each request. grpc-java would exercise other code paths.
  */
 final class Drill implements AutoCloseable {
     private static final byte[] PREFACE =
@@ -37,7 +37,7 @@ final class Drill implements AutoCloseable {
     private static final int END_HEADERS = 4;
     private static final int STREAM = 1;
 
-    /** Settings: streams may send without end. */
+    /** A SETTINGS payload with the largest initial window size. */
     private static final byte[] ENDLESS = {0, 4, 0x7f, -1, -1, -1};
 
     private static final int MESSAGE_HEAD = 5;
@@ -65,7 +65,7 @@ final class Drill implements AutoCloseable {
     }
 
     /**
-     * @return the last answer
+     * @return the last response
      */
     static TsoResponse run(URI url, int requests) throws IOException {
         byte[] request =
@@ -99,7 +99,7 @@ final class Drill implements AutoCloseable {
         out.write(PREFACE);
         frame(SETTINGS, 0, 0, ENDLESS);
         ByteArrayOutputStream head = new ByteArrayOutputStream();
-        // POST and http have numbers of their own, the rest is spelled out.
+        // POST and http are in HPACK's static table; the other headers are literals.
         head.write(0x83);
         head.write(0x86);
         head.write(4);

@@ -32,7 +32,7 @@ class DrillTest {
                             CompletableFuture.completedFuture(
                                     HttpReply.of(200, "application/json", "{\"id\": 7}")));
 
-    /** Numbers its answers, and has enough at some time. */
+    /** Numbers its responses and ends the stream after a given count. */
     private static final class Counting extends PDGrpc.PDImplBase {
         @Override
         public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> client) {
@@ -58,7 +58,7 @@ class DrillTest {
 
                 @Override
                 public void onError(Throwable gone) {
-                    // The drill just closes its connection.
+                    // The client closes its connection without ending the stream.
                 }
 
                 @Override

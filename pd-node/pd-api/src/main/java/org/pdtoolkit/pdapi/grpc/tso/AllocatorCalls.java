@@ -22,8 +22,8 @@ import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
 
 /**
- * By which members keep global timestamps and those of single datacentres in order. Where local
- * timestamps are off, the answers are empty, as in versions of PD that no longer have them.
+ * The RPCs with which members keep global and local timestamps ordered. With Local TSO disabled the
+ * responses are empty, as in PD versions that dropped the feature.
  */
 public final class AllocatorCalls implements PdCalls {
 
@@ -58,7 +58,7 @@ public final class AllocatorCalls implements PdCalls {
                 .thenApply(passed -> response(passed, request.getSkipCheck()));
     }
 
-    /** A caller that skips the check does not expect to hear how far the allocators had come. */
+    /** Omits the largest local timestamp if the caller asked to skip the check. */
     private static SyncMaxTSResponse response(Passed passed, boolean skipCheck) {
         SyncMaxTSResponse.Builder response =
                 SyncMaxTSResponse.newBuilder().addAllSyncedDcs(passed.datacentres());

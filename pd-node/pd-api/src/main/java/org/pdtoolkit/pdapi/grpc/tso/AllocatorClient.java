@@ -21,9 +21,9 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
 
-/** Asks other members what {@link AllocatorCalls} answers there. Thread: any; never blocks. */
+/** The client of {@link AllocatorCalls} on other members. Thread: any; never blocks. */
 public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
-    /** Clients wait for the answer; a member that is not down answers in a round trip. */
+    /** Short, because clients are waiting and a healthy member responds within one round trip. */
     private static final long ANSWER_MILLIS_MAX = 1_000;
 
     private final MemberChannels channels;
@@ -70,7 +70,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
                 GetDCLocationInfoResponse::getHeader,
                 response -> {
                     if (response.getSuffix() <= 0) {
-                        throw failure("the PD leader does not know the datacentre");
+                        throw failure("the PD leader does not know this dc-location");
                     }
                     return new Introduction(
                             response.getSuffix(), TimestampMessages.of(response.getMaxTs()));
@@ -114,7 +114,8 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
 
             @Override
             public void onCompleted() {
-                answer.completeExceptionally(failure(target.name() + " gave no answer"));
+                answer.completeExceptionally(
+                        failure(target.name() + " closed the call without a response"));
             }
         };
     }

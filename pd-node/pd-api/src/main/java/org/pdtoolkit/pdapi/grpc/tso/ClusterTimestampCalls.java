@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.pdpb.ReportMinResolvedTsResponse;
 import org.pdtoolkit.wire.pdpb.SetExternalTimestampRequest;
 import org.pdtoolkit.wire.pdpb.SetExternalTimestampResponse;
 
-/** Timestamps that stores and other clusters agree on by way of PD. */
+/** The RPCs for the min resolved TS, the external timestamp and GetMinTS. */
 public final class ClusterTimestampCalls implements PdCalls {
 
     private final PdCluster identity;
@@ -86,7 +86,7 @@ public final class ClusterTimestampCalls implements PdCalls {
                 .thenApply(done -> SetExternalTimestampResponse.getDefaultInstance());
     }
 
-    /** With one oracle for all, the smallest timestamp of all is a new one. */
+    /** There is only one timestamp oracle, so the minimum over all oracles is a new timestamp. */
     private CompletionStage<GetMinTSResponse> minimum(GetMinTSRequest request) {
         return oracle.agreeOnTimestamps(1)
                 .thenApply(

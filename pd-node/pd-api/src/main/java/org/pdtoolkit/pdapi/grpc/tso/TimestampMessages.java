@@ -3,7 +3,7 @@ package org.pdtoolkit.pdapi.grpc.tso;
 import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.wire.pdpb.Timestamp;
 
-/** Timestamps as PD's calls carry them: milliseconds and a count within one. */
+/** Converts between a 64-bit timestamp and its protobuf form, with physical and logical parts. */
 final class TimestampMessages {
     private TimestampMessages() {}
 

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** Timestamps, see {@link TsoStream}. Thread: any; never blocks. */
+/** The {@code Tso} RPC; see {@link TsoStream}. Thread: any; never blocks. */
 public final class TsoCalls implements PdCalls {
     private final PdCluster cluster;
     private final PdTimestamps timestamps;
@@ -28,8 +28,7 @@ public final class TsoCalls implements PdCalls {
     private final Headers headers = new Headers();
 
     /**
-     * @param timer runs the retries of requests; its tasks are short
-     * @param counters where requests are counted
+     * @param timer runs retries, which are short
      */
     public TsoCalls(
             PdCluster cluster,

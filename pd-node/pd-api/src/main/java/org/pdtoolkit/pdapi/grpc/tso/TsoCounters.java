@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 
-/** Counts of timestamp requests since the start of the process. Thread: any. */
+/** The metrics of timestamp requests. Thread: any. */
 public final class TsoCounters {
-    /** The bounds of PD's histograms, for the same dashboards: from 0.5 ms to 2 s. */
+    /** PD's histogram buckets, 0.5 ms to 2 s, so that its dashboards work. */
     private static final long FIRST_NANOS = 500_000;
 
     private static final int BOUNDS = 13;
@@ -19,30 +19,28 @@ public final class TsoCounters {
     private final Histogram durations = Histogram.ofDurations(FIRST_NANOS, BOUNDS);
     private final Histogram sizes = Histogram.ofSizes(BOUNDS);
 
-    /** Registers the counts as {@code pd_server_tso_*}. */
+    /** Registers the metrics {@code pd_server_tso_*}. */
     public void register(MetricRegistry metrics) {
         metrics.counter(
                         "pd_server_tso_requests_total",
-                        "Timestamp requests answered or refused.",
+                        "Timestamp requests, successful or failed.",
                         this::requests)
                 .counter(
-                        "pd_server_tso_timestamps_total", "Timestamps given out.", this::timestamps)
+                        "pd_server_tso_timestamps_total", "Timestamps allocated.", this::timestamps)
                 .counter(
                         "pd_server_tso_failures_total",
-                        "Timestamp requests refused.",
+                        "Timestamp requests that failed.",
                         this::failures)
                 .counter(
                         "pd_server_tso_retries_total",
-                        "Waits of timestamp requests for the next step.",
+                        "Retries of timestamp requests that waited for the physical time"
+                                + " to advance.",
                         this::retries)
                 .histogram(
                         "pd_server_handle_tso_duration_seconds",
-                        "Time from a timestamp request to its answer.",
+                        "Time to handle a timestamp request.",
                         durations)
-                .histogram(
-                        "pd_server_handle_tso_batch_size",
-                        "Timestamps asked for in one request.",
-                        sizes);
+                .histogram("pd_server_handle_tso_batch_size", "Timestamps per request.", sizes);
     }
 
     void answered(long count, long nanos) {
@@ -61,22 +59,19 @@ public final class TsoCounters {
         retries.increment();
     }
 
-    /** Requests answered or refused. */
     public long requests() {
         return requests.sum();
     }
 
-    /** Timestamps given out. */
     public long timestamps() {
         return timestamps.sum();
     }
 
-    /** Requests refused. */
     public long failures() {
         return failures.sum();
     }
 
-    /** Waits for the next millisecond or the first window. */
+    /** Returns how often a request waited for the next millisecond or the first saved window. */
     public long retries() {
         return retries.sum();
     }

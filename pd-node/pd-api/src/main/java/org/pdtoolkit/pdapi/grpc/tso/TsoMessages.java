@@ -4,16 +4,16 @@ import io.netty.buffer.ByteBuf;
 import org.pdtoolkit.placement.tso.Timestamps;
 
 /**
- * Reads requests for timestamps from the wire and writes their answers, without an object for each.
- * Knows the fields that clients send with every request; messages with others are not for it.
+ * Decodes {@code TsoRequest} and encodes {@code TsoResponse} without allocating. Handles only the
+ * fields that clients send in every request; other messages are left to protobuf.
  *
  * <p>Thread: one at a time.
  */
 final class TsoMessages {
-    /** No answer is longer: six numbers of at most ten bytes, five tags and two lengths. */
+    /** Upper bound of a response: six varints of at most ten bytes, five tags and two lengths. */
     static final int ANSWER_BYTES_MAX = 64;
 
-    /** Field numbers with the type of what follows, as protocol buffers write them. */
+    /** Protobuf tags: the field number and the wire type. */
     private static final int HEADER = 0x0a;
 
     private static final int CLUSTER_ID = 0x08;
@@ -40,12 +40,12 @@ final class TsoMessages {
         return clusterId;
     }
 
-    /** How many timestamps are wanted. */
+    /** Returns the number of timestamps requested. */
     long count() {
         return count;
     }
 
-    /** Reads a request; false if it is not one of the usual kind. */
+    /** Decodes a request. Returns false if it is malformed or has other fields. */
     boolean read(ByteBuf data, int from, int until) {
         in = data;
         at = from;
@@ -108,9 +108,9 @@ final class TsoMessages {
     }
 
     /**
-     * Writes the answer to the request that was read last.
+     * Encodes the response to the last decoded request.
      *
-     * @param timestamp the last one of its batch
+     * @param timestamp the largest timestamp of the batch
      */
     void write(ByteBuf out, long timestamp) {
         out.writeByte(HEADER).writeByte(1 + size(clusterId)).writeByte(CLUSTER_ID);

@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
 
-/** What members ask one another about datacentres, over a real port. */
+/** Tests the Local TSO RPCs between members, over a real port. */
 class AllocatorCallsTest {
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final Member leader = placement.leader.orElseThrow();
@@ -130,7 +130,7 @@ class AllocatorCallsTest {
         assertEquals(0, members.getTsoAllocatorLeadersOrThrow("dc-2").getMemberId());
     }
 
-    /** PD's Go client panics when a datacentre that it uses has no member. */
+    /** PD's Go client panics if a dc-location that it uses has no member. */
     @Test
     void whileAnAllocatorMovesMembersNameWhoHadIt() {
         serveDatacentres();

@@ -12,14 +12,14 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** What protocol buffers write is read, and they read what is written. */
+/** Compares the hand-written codec with protobuf, in both directions. */
 class TsoMessagesTest {
     private static final int MESSAGES = 20_000;
 
     private final Random random = new Random(7);
     private final TsoMessages messages = new TsoMessages();
 
-    /** Numbers of all lengths, among them 0 and the largest. */
+    /** Returns varints of every length, including 0 and the maximum. */
     private long number() {
         return random.nextLong() >>> random.nextInt(Long.SIZE);
     }
@@ -33,7 +33,7 @@ class TsoMessagesTest {
     }
 
     private boolean read(byte[] bytes) {
-        // Not at the beginning of the buffer, and with something behind it.
+        // Surround the message with other bytes.
         ByteBuf data = Unpooled.buffer().writeByte(1).writeBytes(bytes).writeInt(-1);
         return messages.read(data, 1, 1 + bytes.length);
     }
@@ -68,7 +68,7 @@ class TsoMessagesTest {
                 broken[random.nextInt(broken.length)] = (byte) random.nextInt();
             }
             boolean valid = parses(broken);
-            // It may be more careful than protocol buffers, never less.
+            // The codec may reject more than protobuf does, but never less.
             assertTrue(!read(broken) || valid);
         }
     }
@@ -78,7 +78,7 @@ class TsoMessagesTest {
             TsoRequest.parseFrom(bytes);
             return true;
         } catch (com.google.protobuf.InvalidProtocolBufferException e) {
-            // Text that is no UTF-8 is of no interest for a timestamp.
+            // Invalid UTF-8 in a string field does not affect a timestamp request.
             return e.getMessage().contains("UTF-8");
         }
     }

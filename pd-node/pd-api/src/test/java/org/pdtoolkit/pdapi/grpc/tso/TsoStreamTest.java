@@ -169,7 +169,7 @@ class TsoStreamTest {
         TsoResponse local = client.next();
         assertEquals(4, local.getTimestamp().getSuffixBits());
         assertEquals((1L << 40) + 160, timestamp(local));
-        // Global ones wait for an answer from elsewhere, and keep their place in the stream.
+        // Global requests wait for other members, but their responses stay in order.
         for (String global : List.of("", "global")) {
             requests.onNext(request(5, global));
             requests.onNext(request(1, "dc-1"));
@@ -350,7 +350,7 @@ class TsoStreamTest {
                     }
                     return placement.nextTimestamp(count);
                 };
-        // One connection, hence one network loop: a blocked thread would block both streams.
+        // Both streams share one connection and event loop, so a blocked thread would block both.
         Client slow = new Client();
         PDGrpc.newStub(channel).tso(slow).onNext(request(2));
         assertTrue(waiting.await(10, TimeUnit.SECONDS));
@@ -378,7 +378,8 @@ class TsoStreamTest {
     }
 
     /**
-     * One network loop serves them all; stores that report thousands of regions are such clients.
+     * One event loop serves all streams. A store that sends thousands of heartbeats behaves like
+     * this client.
      */
     @Test
     void aClientWithThousandsOfRequestsDoesNotHoldUpTheOthers() throws Exception {
@@ -435,7 +436,7 @@ class TsoStreamTest {
         assertTrue(third.await(10, TimeUnit.SECONDS));
         sender.onError(Status.CANCELLED.asRuntimeException());
         assertEquals(Status.Code.CANCELLED, client.ended().getCode());
-        // A tenth try would end the stream and count a failure.
+        // A tenth attempt would end the stream and count a failure.
         CompletableFuture<Void> later = new CompletableFuture<>();
         timer.schedule(
                 () -> later.complete(null),

@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** Timestamp streams of a client that cuts its requests into frames in every possible way. */
+/** Tests timestamp streams whose requests are split into HTTP/2 frames at arbitrary positions. */
 @Tag("slow")
 class TsoWireTest {
     private static final int PATIENCE_SECONDS = 20;
@@ -84,7 +84,8 @@ class TsoWireTest {
         AtomicInteger calls = new AtomicInteger();
         placement.timestampSource =
                 count -> {
-                    // Some have to wait, and then go another way than those around them.
+                    // Some requests must be retried, which takes them through gRPC instead of the
+                    // fast path.
                     if (calls.incrementAndGet() % 97 == 0) {
                         throw new PlacementException(PlacementError.TSO_EXHAUSTED, "test");
                     }
@@ -112,7 +113,7 @@ class TsoWireTest {
         }
     }
 
-    /** gRPC ends the stream, also when the requests before were answered without it. */
+    /** gRPC ends the stream, even if the earlier requests took the fast path. */
     @Test
     void aCompressedRequestIsRefused() throws Exception {
         for (int i = 1; i <= 3; i++) {
