@@ -131,7 +131,7 @@ public final class NodeRuntime implements AutoCloseable {
         RaftLog log = openLog(applied);
         RuntimeOptions numbers = options.runtime();
         KvLimits limits = KvLimits.DEFAULT.withResponseBytesMax(numbers.store().answerBytes());
-machine = new KvMachine(ordered, limits);
+        machine = new KvMachine(ordered, limits);
         watches = new WatchLoop(context, machine.watches());
         PeerIdentity self = new PeerIdentity(identity.clusterId(), identity.memberId());
         transport = environment.network(self, new Peers(), options);

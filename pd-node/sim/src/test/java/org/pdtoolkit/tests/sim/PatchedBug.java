@@ -56,7 +56,10 @@ enum PatchedBug {
     /** A removed leader keeps serving requests. */
     REMOVED_LEADER_GOES_ON(
             member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
-            member("RemovalShutdown.java", "sinceNanos.compareAndSet(0, context.now() | 1)", "false"));
+            member(
+                    "RemovalShutdown.java",
+                    "sinceNanos.compareAndSet(0, context.now() | 1)",
+                    "false"));
 
     private final long firstSeed;
     private final List<Patch> patches;
