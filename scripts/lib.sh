@@ -9,9 +9,9 @@ node_dist="$root/pd-node/server/target/dist"
 ctl_dist="$root/pdctl/target/dist"
 node_main=org.pdtoolkit.server.Main
 ctl_main=org.pdtoolkit.ctl.Main
-drill_main=org.pdtoolkit.tools.training.Drill
-# Enough for the JVM to know the way of a request by heart.
-drill_requests=20000
+trainer_main=org.pdtoolkit.tools.training.TsoTrainingClient
+# Enough requests for the JVM to record a complete profile of the timestamp path.
+trainer_requests=20000
 
 # Prints the lines to stderr and exits: fail EXIT_CODE LINE...
 fail() {
@@ -266,8 +266,8 @@ make_archives() {
     done
     http_status "$port" /metrics
     if ((java_major >= 24)); then
-        "$java" -XX:TieredStopAtLevel=1 -cp "$class_path" "$drill_main" "http://127.0.0.1:$port" \
-            "$drill_requests" >"$work/drill.log" 2>&1 || true
+        "$java" -XX:TieredStopAtLevel=1 -cp "$class_path" "$trainer_main" "http://127.0.0.1:$port" \
+            "$trainer_requests" >"$work/trainer.log" 2>&1 || true
     fi
     if find_class_path "$ctl" && set_jar_times; then
         find_ctl_flags "$ctl"

@@ -25,7 +25,8 @@ public final class ConfigKey<T> {
         STORAGE("Storage and limits"),
         SECURITY("Security"),
         LOG("Logs and metrics"),
-        PROXY("Proxy mode");
+        PROXY("Proxy mode"),
+        TUNING("Performance tuning");
 
         private final String title;
 

@@ -642,6 +642,7 @@ public final class ConfigSchema {
     static {
         LIST.addAll(EtcdKeys.ROWS);
         LIST.addAll(ProxyKeys.ROWS);
+        LIST.addAll(TuningKeys.ROWS);
     }
 
     private static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);

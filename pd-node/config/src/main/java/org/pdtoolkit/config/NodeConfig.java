@@ -263,6 +263,18 @@ public final class NodeConfig {
         return get(ConfigSchema.SYNC_STORE_CONFIG);
     }
 
+    public boolean warmUp() {
+        return get(TuningKeys.WARM_UP);
+    }
+
+    public boolean tsoFastPath() {
+        return get(TuningKeys.TSO_FAST_PATH);
+    }
+
+    public boolean throttleHeartbeats() {
+        return get(TuningKeys.THROTTLE_HEARTBEATS);
+    }
+
     /** Returns the name of the storage backend. */
     public String storage() {
         return get(ConfigSchema.STORAGE);

@@ -20,7 +20,6 @@ import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.region.RegionDisk;
 import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.region.RegionRecords;
-import org.pdtoolkit.cluster.region.WarmUp;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.replication.ReplicationRecords;
 import org.pdtoolkit.cluster.rule.AffinityRecords;
@@ -31,6 +30,7 @@ import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreRecords;
+import org.pdtoolkit.cluster.warmup.WarmUp;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
@@ -304,7 +304,9 @@ final class ClusterWiring implements Wiring {
 
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.ask(this::reportUnreadable));
-        every(WARM_UP_MILLIS, this::warmUp);
+        if (node.config().warmUp()) {
+            every(WARM_UP_MILLIS, this::warmUp);
+        }
     }
 
     /**

@@ -20,7 +20,6 @@ import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
-import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
 import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
 import org.pdtoolkit.pdapi.grpc.tso.AllocatorClient;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
@@ -69,8 +68,6 @@ final class PlacementWiring implements Wiring {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics metrics;
     private final MemberClient memberClient;
-
-    private boolean rehearses;
 
     PlacementWiring(NodeContext node) {
         this.node = node;
@@ -147,6 +144,11 @@ final class PlacementWiring implements Wiring {
         return driver;
     }
 
+    /** Returns {@code max-replicas} as it applies to a cluster that is being bootstrapped. */
+    int initialMaxReplicas() {
+        return seed.maxReplicas();
+    }
+
     /** Returns the HTTP client for requests to other members. */
     MemberClient memberClient() {
         return memberClient;
@@ -154,12 +156,15 @@ final class PlacementWiring implements Wiring {
 
     @Override
     public List<PdCalls> calls() {
+        TsoCalls.Tuning tuning =
+                new TsoCalls.Tuning(
+                        node.config().tsoFastPath(), node.config().throttleHeartbeats());
         return List.of(
                 new MemberCalls(driver, driver, change),
-                new TsoCalls(driver, driver, driver, change, node.threads().timer(), counters),
+                new TsoCalls(
+                        driver, driver, driver, change, node.threads().timer(), counters, tuning),
                 new AllocatorCalls(driver, driver),
-                new IdCalls(driver),
-                new BootstrapCalls(driver, seed::maxReplicas));
+                new IdCalls(driver));
     }
 
     @Override
@@ -185,11 +190,6 @@ final class PlacementWiring implements Wiring {
     private void tick() {
         driver.tick();
         change.poll();
-        // A single member never has to take over from another.
-        if (!rehearses && driver.members().size() > 1) {
-            rehearses = true;
-            Understudy.start(settings);
-        }
     }
 
     /** The physical part of timestamps advances only on a tick. */

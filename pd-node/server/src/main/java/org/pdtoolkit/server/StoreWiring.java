@@ -9,6 +9,7 @@ import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
 import org.pdtoolkit.pdapi.http.MemberClient;
@@ -46,7 +47,9 @@ final class StoreWiring implements Wiring {
         StoreHeartbeats heartbeats =
                 new StoreHeartbeats(cluster.scheduling(), stores, SystemClock.INSTANCE::wallNanos);
         heartbeats.listener(cluster.heartbeatMetrics()::answered);
+        StoreChanges changes = new StoreChanges(cluster.scheduling(), stores);
         return List.of(
+                new BootstrapCalls(driver, placement::initialMaxReplicas, changes::markFirstStore),
                 new StoreCalls(
                         driver, cluster.scheduling(), stores, heartbeats, cluster.replication()),
                 new ClusterTimestampCalls(driver, driver, cluster.timestamps(), stores));

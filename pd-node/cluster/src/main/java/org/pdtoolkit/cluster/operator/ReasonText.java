@@ -130,7 +130,7 @@ final class ReasonText {
         return "the region exceeds max-merge-region-size (%d MiB) or max-merge-region-keys (%d)"
                 .formatted(
                         settings.count(Setting.MAX_MERGE_REGION_SIZE),
-                        RegionSizes.mergedKeys(settings));
+                        RegionSizes.maxMergeKeys(settings));
     }
 
     /** Names the scheduler or label property that keeps leaders off a store. */

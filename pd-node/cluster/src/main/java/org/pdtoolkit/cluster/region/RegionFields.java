@@ -20,7 +20,7 @@ import org.pdtoolkit.wire.metapb.RegionEpoch;
  * Decodes and encodes a {@link Region} without generated protobuf objects. {@link RegionReport}
  * explains why.
  */
-final class RegionFields {
+public final class RegionFields {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
@@ -66,7 +66,7 @@ final class RegionFields {
      *
      * @throws IOException if the bytes are not a valid region
      */
-    org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
+    public org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
         clear(encoded.toArray());
         read(CodedInputStream.newInstance(message));
         finish();
@@ -224,7 +224,7 @@ final class RegionFields {
     /**
      * Encodes a region for storage: its id, keys, epoch and peers, and the fields that were copied.
      */
-    static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
+    public static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
         Epoch epoch = region.epoch();
         int epochSize =
                 size(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer())

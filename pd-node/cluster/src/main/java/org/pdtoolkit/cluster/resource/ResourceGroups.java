@@ -138,17 +138,6 @@ public final class ResourceGroups implements Duty {
         held = null;
     }
 
-    /**
-     * Writes and reads a group that no client sees. The first time takes many times as long, and a
-     * new leader cannot serve before it has read the real ones.
-     */
-    public static void rehearse() {
-        GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
-        Group group = Group.of(id, Group.defaultSettings());
-        Group.parse(id, Bytes.wrap(group.message(true).toByteArray()))
-                .restore(SavedState.decode(group.state().encode()));
-    }
-
     private static List<Op> stored(GroupId id, Group group) {
         return List.of(
                 Op.Put.of(id.settingsKey(), Bytes.wrap(group.message(true).toByteArray())),

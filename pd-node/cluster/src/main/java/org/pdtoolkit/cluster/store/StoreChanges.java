@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
@@ -49,6 +50,22 @@ public final class StoreChanges {
     public StoreChanges(PdScheduling cluster, StoreDirectory stores) {
         this.cluster = cluster;
         this.stores = stores;
+    }
+
+    /**
+     * Marks the store that has just bootstrapped the cluster as new. Its record was loaded as if an
+     * earlier leader had written it, but no other leader can have received its heartbeats.
+     */
+    public CompletableFuture<Void> markFirstStore(long id) {
+        CompletableFuture<Void> marked =
+                cluster.ask(
+                        state -> {
+                            Optional.ofNullable(state.cluster().stores().get(id))
+                                    .ifPresent(store -> store.markNew());
+                            return null;
+                        });
+        // The bootstrap stands even if this member has lost the leadership since.
+        return marked.exceptionally(notLeader -> null);
     }
 
     private Store present(long id) {

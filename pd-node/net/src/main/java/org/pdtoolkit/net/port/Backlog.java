@@ -6,22 +6,22 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Work that the streams of one network loop have put off. The loop looks at its sockets after each
- * piece, so a request waits for one piece however many streams have some.
+ * The low-priority tasks of one event loop, such as decoding a batch of region heartbeats. The loop
+ * polls its sockets after each task, so a request waits for at most one task.
  *
- * <p>While the loop also answers requests that cannot wait, it rests between two pieces. The work,
- * and what it sets off on other threads, then comes in short bursts that leave the cores free.
+ * <p>After {@link #giveWay}, the loop also pauses between tasks. The tasks, and the work that they
+ * cause on other threads, then leave CPU time for timestamps.
  *
- * <p>Thread: that loop; {@link #add} from any.
+ * <p>Thread: the event loop; {@link #add} from any.
  */
 final class Backlog implements Runnable {
-    /** A rest is so many times as long as the piece before it. */
+    /** A pause lasts this many times as long as the preceding task. */
     private static final int REST_FACTOR = 5;
 
-    /** So the work goes on at a known pace on a slow machine, and after a pause of the JVM. */
+    /** Bounds the slowdown on a slow machine or after a GC pause. */
     private static final long REST_NANOS_MAX = 750_000;
 
-    /** Rests that one urgent request earns: a single client now and then slows little down. */
+    /** Pauses per urgent request. An occasional request therefore causes little delay. */
     private static final int RESTS = 8;
 
     private static final ThreadLocal<Backlog> OF_LOOP = new ThreadLocal<>();
@@ -34,7 +34,7 @@ final class Backlog implements Runnable {
         this.loop = loop;
     }
 
-    /** To be asked on that loop. */
+    /** Must be called on that event loop. */
     static Backlog of(EventExecutor loop) {
         if (OF_LOOP.get() == null) {
             OF_LOOP.set(new Backlog(loop));
@@ -42,7 +42,7 @@ final class Backlog implements Runnable {
         return OF_LOOP.get();
     }
 
-    /** A request that cannot wait was answered, and more are likely to come. */
+    /** Pauses between the next tasks, because more urgent requests are likely to follow. */
     void giveWay() {
         rests = RESTS;
     }
@@ -59,7 +59,7 @@ final class Backlog implements Runnable {
         }
     }
 
-    /** The loop runs plain tasks until none is left, but takes scheduled ones once a turn. */
+    /** Schedules the task, because Netty drains all plain tasks before it polls the sockets. */
     private void schedule(long restNanos) {
         loop.schedule(this, restNanos, TimeUnit.NANOSECONDS);
     }

@@ -59,6 +59,7 @@ public final class WireStream {
     private final Backlog backlog;
 
     private Reader reader;
+    private boolean urgent;
 
     /** Whether messages that span frames are reassembled for the reader. */
     private boolean whole;
@@ -105,6 +106,11 @@ public final class WireStream {
     /** Queues a low-priority task for the event loop; see {@link Backlog}. */
     public void nextTurn(Runnable task) {
         Backlog.add(context.executor(), task);
+    }
+
+    /** Makes each response on this stream throttle the event loop's {@link Backlog}. */
+    public void prioritize() {
+        urgent = true;
     }
 
     /**
@@ -177,7 +183,9 @@ public final class WireStream {
         int size = message.readableBytes() - PREFIX_BYTES;
         message.setInt(message.readerIndex() + 1, size);
         bytes.sent().accept(size);
-        backlog.giveWay();
+        if (urgent) {
+            backlog.giveWay();
+        }
 
         encoder.writeData(context, stream.id(), message, 0, false, context.newPromise());
     }

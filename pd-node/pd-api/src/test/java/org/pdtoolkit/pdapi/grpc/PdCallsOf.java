@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.grpc;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
@@ -35,10 +36,20 @@ public final class PdCallsOf {
                 memberId,
                 List.of(
                         new MemberCalls(placement, placement, change),
-                        new TsoCalls(placement, placement, placement, change, timer, counters),
+                        new TsoCalls(
+                                placement,
+                                placement,
+                                placement,
+                                change,
+                                timer,
+                                counters,
+                                new TsoCalls.Tuning(true, true)),
                         new AllocatorCalls(placement, placement),
                         new IdCalls(placement),
-                        new BootstrapCalls(placement, () -> 3)),
+                        new BootstrapCalls(
+                                placement,
+                                () -> 3,
+                                store -> CompletableFuture.completedFuture(null))),
                 Optional.empty());
     }
 }

@@ -7,13 +7,10 @@ import static org.pdtoolkit.tests.bench.ScaleClient.rule;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.pdtoolkit.tests.process.LocalCluster;
 
 /**
@@ -33,9 +30,6 @@ public final class ScaleBench {
 
     /** How many placement rules contain each key. */
     private static final int OVERLAP = 100;
-
-    /** A member begins its warm-up within five seconds of the bootstrap. */
-    private static final Duration WARM_UP_START = Duration.ofSeconds(7);
 
     private static final List<String> JVM_FLAGS =
             List.of("-Xmx2g", "-XX:CompileThresholdScaling=1");
@@ -140,12 +134,13 @@ public final class ScaleBench {
     private static Cost measure(Kind kind, int count, int sample, Path directory)
             throws IOException {
         // Long timeouts, so that a busy machine or a full collection does not cause an election.
-        List<String> flags = List.of("--election-interval=10s", "--lease=20");
+        // The warm-up would dominate the cost of a small number of items.
+        List<String> flags = List.of("--election-interval=10s", "--lease=20", "--warm-up=false");
         try (LocalCluster cluster =
                 new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
             ScaleClient client = new ScaleClient(cluster);
             client.call("POST", "v1/config", "{\"keyspace.wait-region-split\":false}");
-            awaitWarmUp(cluster);
+
             double emptyMib = liveMib(cluster);
             double start = cpuSeconds(cluster);
             for (int from = 0; from < count - sample; from += BATCH) {
@@ -164,30 +159,6 @@ public final class ScaleBench {
                     1_000 * (end - filled) / sample,
                     heapMib,
                     cpuSeconds(cluster));
-        }
-    }
-
-    /**
-     * Waits until the member's warm-up ends. Its CPU time and heap would dominate the cost of a
-     * small number of items.
-     */
-    private static void awaitWarmUp(LocalCluster cluster) {
-        Path threads = Path.of("/proc", Long.toString(cluster.nodes().get(0).pid()), "task");
-        long startedBy = System.nanoTime() + WARM_UP_START.toNanos();
-        LocalCluster.await(
-                "end of the warm-up",
-                ScaleClient.PATIENCE,
-                () ->
-                        System.nanoTime() - startedBy > 0
-                                && Stream.of(threads.toFile().list())
-                                        .noneMatch(id -> isWarmUp(threads.resolve(id))));
-    }
-
-    private static boolean isWarmUp(Path thread) {
-        try {
-            return Files.readString(thread.resolve("comm")).strip().equals("warm-up");
-        } catch (IOException ended) {
-            return false;
         }
     }
 

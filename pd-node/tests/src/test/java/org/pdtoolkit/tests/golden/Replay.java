@@ -30,8 +30,12 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     /** The lowest bcrypt cost keeps a hundred logins cheap. */
     private static final List<String> ETCD_FLAGS = List.of("--etcd-only", "--bcrypt-cost=4");
 
-    /** Store config sync would connect to the status addresses of the recorded stores. */
-    private static final List<String> PD_FLAGS = List.of("--sync-store-config=false");
+    /**
+     * Store config sync would connect to the status addresses of the recorded stores. The warm-up
+     * would cost more CPU than most scenarios.
+     */
+    private static final List<String> PD_FLAGS =
+            List.of("--sync-store-config=false", "--warm-up=false");
 
     /** Port ranges of running scenarios, first port to end. A stopped node's port looks free. */
     private static final Map<Integer, Integer> RESERVED = new HashMap<>();

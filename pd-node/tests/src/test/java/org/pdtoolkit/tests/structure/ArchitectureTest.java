@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.placement.PdScheduling;
 
 /**
  * Who may import whom, and what the pure modules may not touch. The class path forbids most of it
@@ -101,6 +103,13 @@ class ArchitectureTest {
                     "the root package of the server",
                     c -> c.getPackageName().equals("org.pdtoolkit.server"));
 
+    private static final DescribedPredicate<JavaAccess<?>> SCHEDULING_TASK =
+            DescribedPredicate.describe(
+                    "a task is passed to the scheduling thread",
+                    access ->
+                            access.getTargetOwner().isAssignableTo(PdScheduling.class)
+                                    && Set.of("query", "change").contains(access.getName()));
+
     private static void holds(ArchRule rule) {
         rule.check(CLASSES);
     }
@@ -121,6 +130,15 @@ class ArchitectureTest {
 
     @Test
     void aBrokenRuleIsReported() {
+        assertThrows(
+                AssertionError.class,
+                () ->
+                        holds(
+                                noClasses()
+                                        .that()
+                                        .resideInAPackage(CLUSTER)
+                                        .should()
+                                        .accessTargetWhere(SCHEDULING_TASK)));
         ArchRule wrong = noClasses().that().resideInAPackage(RAFT).should().bePublic();
         assertThrows(AssertionError.class, () -> wrong.check(CLASSES));
     }
@@ -328,6 +346,18 @@ class ArchitectureTest {
                         .should()
                         .dependOnClassesThat(
                                 resideInAnyPackage("io.grpc..", "io.netty..", "java.net.http..")));
+    }
+
+    @Test
+    void adaptersRunNoCodeOnTheSchedulingThread() {
+        holds(
+                noClasses()
+                        .that()
+                        .resideInAPackage("org.pdtoolkit.pdapi..")
+                        .and()
+                        .resideOutsideOfPackage("org.pdtoolkit.pdapi.metrics")
+                        .should()
+                        .accessTargetWhere(SCHEDULING_TASK));
     }
 
     @Test

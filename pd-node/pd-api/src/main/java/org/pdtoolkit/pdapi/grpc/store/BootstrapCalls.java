@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.grpc.store;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.store.ClusterMeta;
@@ -22,16 +23,22 @@ import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
 public final class BootstrapCalls implements PdCalls {
     private final PdCluster cluster;
     private final IntSupplier maxReplicas;
+    private final LongFunction<CompletionStage<Void>> onFirstStore;
 
     /**
      * Creates the handlers.
      *
      * @param maxReplicas supplies {@code max-replicas}, which is stored as the cluster's {@code
      *     max_peer_count}
+     * @param onFirstStore called with the id of the first store after a successful bootstrap
      */
-    public BootstrapCalls(PdCluster cluster, IntSupplier maxReplicas) {
+    public BootstrapCalls(
+            PdCluster cluster,
+            IntSupplier maxReplicas,
+            LongFunction<CompletionStage<Void>> onFirstStore) {
         this.cluster = cluster;
         this.maxReplicas = maxReplicas;
+        this.onFirstStore = onFirstStore;
     }
 
     @Override
@@ -60,6 +67,7 @@ public final class BootstrapCalls implements PdCalls {
                         Bytes.wrap(request.getStore().toByteArray()),
                         request.getRegion().getId(),
                         Bytes.wrap(request.getRegion().toByteArray()))
+                .thenCompose(done -> onFirstStore.apply(request.getStore().getId()))
                 .thenApply(
                         done ->
                                 BootstrapResponse.newBuilder()

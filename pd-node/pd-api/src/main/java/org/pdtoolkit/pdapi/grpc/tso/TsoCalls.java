@@ -19,12 +19,19 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /** The {@code Tso} RPC; see {@link TsoStream}. Thread: any; never blocks. */
 public final class TsoCalls implements PdCalls {
+    /**
+     * @param fastPath whether ordinary requests bypass gRPC
+     * @param throttleHeartbeats whether requests on the fast path slow down region heartbeats
+     */
+    public record Tuning(boolean fastPath, boolean throttleHeartbeats) {}
+
     private final PdCluster cluster;
     private final PdTimestamps timestamps;
     private final PdDatacentres datacentres;
     private final LeaderChange change;
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
+    private final Tuning tuning;
     private final Headers headers = new Headers();
 
     /**
@@ -36,13 +43,15 @@ public final class TsoCalls implements PdCalls {
             PdDatacentres datacentres,
             LeaderChange change,
             ScheduledExecutorService timer,
-            TsoCounters counters) {
+            TsoCounters counters,
+            Tuning tuning) {
         this.cluster = cluster;
         this.timestamps = timestamps;
         this.datacentres = datacentres;
         this.change = change;
         this.timer = timer;
         this.counters = counters;
+        this.tuning = tuning;
     }
 
     @Override
@@ -50,7 +59,11 @@ public final class TsoCalls implements PdCalls {
         table.forwardedStream(
                 PDGrpc.getTsoMethod(),
                 (call, metadata) -> {
-                    Optional<WireStream> wire = WireStream.of(call);
+                    Optional<WireStream> wire =
+                            tuning.fastPath() ? WireStream.of(call) : Optional.empty();
+                    if (tuning.throttleHeartbeats()) {
+                        wire.ifPresent(WireStream::prioritize);
+                    }
                     return ServerCalls.<TsoRequest, TsoResponse>asyncBidiStreamingCall(
                                     client -> stream(client, wire))
                             .startCall(call, metadata);

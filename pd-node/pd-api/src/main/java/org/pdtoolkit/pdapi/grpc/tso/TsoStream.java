@@ -23,23 +23,23 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
- * One {@code Tso} stream: one answer per request, strictly in the order of the requests.
+ * One {@code Tso} stream. Each request gets one response, in request order.
  *
- * <p>The next request is taken from the transport only when the one before is answered. That keeps
- * the order, bounds what a stream can hold, and lets a request that has to wait for the next
- * millisecond wait on the timer instead of on a thread. A client that does not read its answers is
- * not read from either.
+ * <p>The next request is read only after the previous one has its response. That keeps the order,
+ * bounds the memory of a stream, and lets a request wait for the next millisecond on the timer
+ * instead of blocking a thread. If the client stops reading responses, the server stops reading
+ * requests.
  *
- * <p>Requests of the usual kind are read from the wire and answered there, see {@link WireStream};
- * the first one, and what cannot be answered at once, comes and goes through gRPC.
+ * <p>On the fast path, ordinary requests bypass gRPC (see {@link WireStream}). The first request,
+ * and any request that must wait, goes through gRPC.
  *
- * <p>Thread: the connection's network loop, and the timer for retries; the monitor is almost never
- * contended and is held only for a few instructions and a write to the transport's queue.
+ * <p>Thread: the connection's event loop, and the timer for retries. The monitor is rarely
+ * contended and is held only briefly.
  */
 final class TsoStream implements StreamObserver<TsoRequest> {
     static final int TRIES_MAX = 10;
 
-    /** How clients name the timestamps of the whole cluster. */
+    /** The dc-location with which clients request global timestamps. */
     private static final String GLOBAL = "global";
 
     static final long RETRY_PAUSE_MILLIS = 50;
@@ -55,7 +55,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private final Optional<WireStream> wire;
     private final TsoMessages messages = new TsoMessages();
 
-    /** Requests that came through gRPC. */
+    /** Number of requests that gRPC has delivered. */
     private long delivered;
 
     private int tries;
@@ -131,7 +131,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         }
     }
 
-    /** Answers a request, if nothing about it is special. */
+    /** Serves a request on the fast path. Returns false to leave it to gRPC. */
     private synchronized boolean answerOnWire(
             WireStream stream, ByteBuf data, int from, int until) {
         long begin = System.nanoTime();
@@ -187,7 +187,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         answer(request, last, 0);
     }
 
-    /** Whether the client asks for timestamps of a datacentre, and this member knows any. */
+    /** Returns whether the request is for a Local TSO allocator and Local TSO is enabled. */
     private boolean isLocal(TsoRequest request) {
         return !request.getDcLocationBytes().isEmpty()
                 && datacentres.localTimestamps()
@@ -205,7 +205,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         answer(request, last, PdDatacentres.SUFFIX_BITS);
     }
 
-    /** Waits without a thread until the allocators of all datacentres have been asked. */
+    /** Synchronizes with the allocators of all dc-locations, without blocking a thread. */
     private void agree(TsoRequest request, long count) {
         waiting = true;
         var unused =
@@ -266,7 +266,8 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                 }
             }
             case NOT_LEADER, NOT_LEADER_ANYMORE -> {
-                // The next leader may be this member, whom the others already name.
+                // Retry after the leader change: clients may already have been directed to this
+                // member.
                 if (tries++ == 0) {
                     waiting = true;
                     var unused = change.over().thenRun(() -> retry(request));
@@ -274,7 +275,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                 }
             }
             default -> {
-                // Waiting does not help.
+                // Other errors are not retried.
             }
         }
         end(row(refused, count).namedStatus(textArgument(refused, count)));

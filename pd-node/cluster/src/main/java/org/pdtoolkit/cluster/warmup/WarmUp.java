@@ -1,4 +1,4 @@
-package org.pdtoolkit.cluster.region;
+package org.pdtoolkit.cluster.warmup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
@@ -8,6 +8,9 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.region.RegionFields;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.cluster.region.RegionReport;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -24,21 +27,21 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
- * Takes in made-up region heartbeats, on their real way but into a cluster of its own that is then
- * forgotten. Without it the first storm of reports, after a failover say, would share the
- * processors with the JVM's compiler.
+ * Runs synthetic region heartbeats through the real code, against a private cluster that is then
+ * discarded. The JIT compiler then does its work before the first burst of real heartbeats, such as
+ * the one after a failover, instead of competing with that burst for the CPU.
  *
- * <p>Thread: its own, "warm-up", which rests most of the time and ends by itself.
+ * <p>Thread: its own, "warm-up", which mostly sleeps and exits when it is done.
  */
 public final class WarmUp implements Runnable {
-    /** More than the JVM wants to have seen before it compiles for good. */
+    /** More calls than the optimizing compiler's threshold. */
     private static final int REPORTS = 100_000;
 
     private static final int REGIONS = 5_000;
     private static final int STORES = 10;
     private static final int AT_ONCE = 100;
 
-    /** So many pauses more while the real regions change: that work needs the processors first. */
+    /** Extra pauses while real regions are changing, because that work has priority. */
     private static final int BUSY_PAUSES = 20;
 
     private final Scheduling scheduling =
@@ -49,7 +52,7 @@ public final class WarmUp implements Runnable {
     private final long pauseMillis;
     private int reports;
 
-    /** What clients would see. */
+    /** The latest snapshot, as clients would see it. */
     private RegionReads shown;
 
     WarmUp(BooleanSupplier stopped, Supplier<RegionReads> real, long pauseMillis) {
@@ -59,9 +62,9 @@ public final class WarmUp implements Runnable {
     }
 
     /**
-     * Begins, and goes on until it is warm or {@code stopped}.
+     * Starts the thread, which runs until it is done or {@code stopped} returns true.
      *
-     * @param real the member's regions; another snapshot after each change
+     * @param real returns the member's regions; the snapshot differs after each change
      */
     public static void start(BooleanSupplier stopped, Supplier<RegionReads> real) {
         Thread thread = new Thread(new WarmUp(stopped, real, 10), "warm-up");
@@ -84,7 +87,7 @@ public final class WarmUp implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            throw new IllegalStateException("a report of its own", e);
+            throw new IllegalStateException("failed to parse a synthetic heartbeat", e);
         }
     }
 
@@ -96,7 +99,7 @@ public final class WarmUp implements Runnable {
         }
     }
 
-    /** Some regions are known before anybody reports them, but not who leads them. */
+    /** Adds some regions without a leader, as if they were loaded from disk. */
     private void fromDisk() throws IOException {
         RegionFields fields = new RegionFields();
         for (int number = 0; number < REGIONS && !stopped.getAsBoolean(); number += 50) {
@@ -104,12 +107,12 @@ public final class WarmUp implements Runnable {
         }
     }
 
-    /** Stores do not report in the order of the keys. */
+    /** Shuffles the regions, because stores do not send heartbeats in key order. */
     private static int number(int report) {
         return (int) (report * 2_654_435_761L % REGIONS);
     }
 
-    /** What it has taken in. */
+    /** Returns the regions of the private cluster. */
     RegionIndex regions() {
         return scheduling.cluster().regions();
     }
@@ -123,7 +126,10 @@ public final class WarmUp implements Runnable {
         }
     }
 
-    /** The regions are new at first; later their load, their leaders and their epochs change. */
+    /**
+     * Encodes a heartbeat. Regions are new in the first round; later their load, leaders and epochs
+     * change.
+     */
     private static byte[] message(int number, int round) {
         Region region = region(number, round);
         List<Peer> peers = region.peers();
@@ -162,12 +168,12 @@ public final class WarmUp implements Runnable {
                 .build();
     }
 
-    /** Parts of an encoded message may stand one after the other. */
+    /** Appends the region field. Protobuf fields can be concatenated in any order. */
     private static byte[] withRegion(byte[] rest, byte[] region) {
         ByteBuffer message = ByteBuffer.allocate(rest.length + 3 + region.length);
         message.put(rest);
         message.put((byte) (RegionHeartbeatRequest.REGION_FIELD_NUMBER << 3 | 2));
-        // The length in two bytes, whether it needs them or not.
+        // The length as a two-byte varint, even if one byte would do.
         message.put((byte) (region.length | 0x80)).put((byte) (region.length >>> 7));
         return message.put(region).array();
     }

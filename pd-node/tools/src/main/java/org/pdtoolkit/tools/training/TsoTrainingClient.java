@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
  * <p>Writes HTTP/2 frames by hand in order to send what grpc-go sends, including a PING and a
  * WINDOW_UPDATE with each request. grpc-java would exercise other code paths.
  */
-final class Drill implements AutoCloseable {
+final class TsoTrainingClient implements AutoCloseable {
     private static final byte[] PREFACE =
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -50,7 +50,7 @@ final class Drill implements AutoCloseable {
     private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(waiting);
 
-    private Drill(URI url) throws IOException {
+    private TsoTrainingClient(URI url) throws IOException {
         socket = new Socket(url.getHost(), url.getPort());
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -74,7 +74,7 @@ final class Drill implements AutoCloseable {
                         .setCount(1)
                         .build()
                         .toByteArray();
-        try (Drill drill = new Drill(url)) {
+        try (TsoTrainingClient drill = new TsoTrainingClient(url)) {
             drill.begin(url.getAuthority());
             TsoResponse answer = TsoResponse.getDefaultInstance();
             for (int i = 0; i < requests; i++) {

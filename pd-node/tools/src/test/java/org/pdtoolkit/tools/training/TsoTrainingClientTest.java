@@ -20,7 +20,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-class DrillTest {
+class TsoTrainingClientTest {
     private static final int ENOUGH = 3_000;
 
     private final ClientPort port =
@@ -80,13 +80,13 @@ class DrillTest {
 
     @Test
     void everyRequestIsAnsweredBeforeTheNext() throws IOException {
-        TsoResponse last = Drill.run(url(), ENOUGH);
+        TsoResponse last = TsoTrainingClient.run(url(), ENOUGH);
         assertEquals(ENOUGH, last.getCount());
         assertEquals(7, last.getHeader().getClusterId());
     }
 
     @Test
     void aStreamThatEndsIsAnError() {
-        assertThrows(IOException.class, () -> Drill.run(url(), ENOUGH + 1));
+        assertThrows(IOException.class, () -> TsoTrainingClient.run(url(), ENOUGH + 1));
     }
 }

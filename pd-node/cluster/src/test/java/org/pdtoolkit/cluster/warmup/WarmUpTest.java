@@ -1,4 +1,4 @@
-package org.pdtoolkit.cluster.region;
+package org.pdtoolkit.cluster.warmup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
